@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentMap;
 import org.consort.Group;
 import org.consort.Outcome;
+import org.consort.VersionLevel;
 
 /**
  * The instance of a model for one group on one node, created by {@link org.consort.Node#join}. It provides the API object that users hold,
@@ -60,6 +61,12 @@ public interface Model {
 
     /** The failure of a request that was made before this node has joined the group for the first time. */
     static <T> Outcome.NotExecuted<T> notJoined(Group group) {
+        if (group.state() == Group.State.ACTIVE
+                && group.status().versions().stream().anyMatch(each -> each.level() == VersionLevel.NONE)) {
+            return new Outcome.NotExecuted<>(
+                    Outcome.Reason.NOT_A_MEMBER,
+                    "a model that was added to the group starts when you run 'consort versions raise'");
+        }
         String text = group.state() == Group.State.LEFT
                 ? "this node is not in group '%s' (%s): join again"
                 : "this node has not joined group '%s' yet (%s): wait for it with group.joined().join() before the first request";

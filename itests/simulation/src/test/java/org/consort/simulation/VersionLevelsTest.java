@@ -154,6 +154,17 @@ class VersionLevelsTest {
                 .run();
     }
 
+    @Test
+    void an_added_model_starts_in_the_same_view_although_the_snapshots_differ() {
+        new Story(1, ABSENT, Flaw.NONE)
+                .restart("c", ABSENT)
+                .settle()
+                .restartAll(0)
+                .raise("a", "module=versioned, level=0")
+                .submit("c", 0, "Done")
+                .run();
+    }
+
     /** Steps in virtual time, under load and with all of the simulator's checkers. With an odd seed, a restart replays the whole epoch. */
     private static final class Story implements Application {
 

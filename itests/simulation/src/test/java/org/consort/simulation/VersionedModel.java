@@ -115,7 +115,9 @@ final class VersionedModel implements ModelFactory, Model {
         }
 
         @Override
-        public void viewChanged(View view) {}
+        public void viewChanged(View view) {
+            hash = hash == 0 ? view.index() + 1 : hash;
+        }
 
         @Override
         public Snapshot snapshot() {

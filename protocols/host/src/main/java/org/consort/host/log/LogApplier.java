@@ -170,7 +170,8 @@ public final class LogApplier {
             reassemblers[level].retain(next);
         }
         levels.retain(next);
-        models.viewChanged(next);
+        // Members replay from different snapshots, so an added model gets its first view when it is enabled.
+        models.viewChanged(next, levels.all()::containsKey);
     }
 
     /** Delivers a block. */
@@ -296,6 +297,7 @@ public final class LogApplier {
         if (!levels.all().equals(before)) {
             hostEntries.levelsRaised();
             models.levelsChanged(levels);
+            models.viewChanged(view.orElseThrow(), name -> !before.containsKey(name));
         }
     }
 

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.consort.View;
 import org.consort.host.wire.ModuleVersion;
 import org.consort.spi.MalformedException;
@@ -96,10 +97,12 @@ public final class StateMachineLookup {
         versions = versionsOf(all());
     }
 
-    public void viewChanged(View view) {
+    void viewChanged(View view, Predicate<String> isRecipient) {
         for (Model model : byTarget) {
             try {
-                model.machine().viewChanged(view);
+                if (isRecipient.test(model.name())) {
+                    model.machine().viewChanged(view);
+                }
             } catch (RuntimeException e) {
                 throw model.failure(e);
             }

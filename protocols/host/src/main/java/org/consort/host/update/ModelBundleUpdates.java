@@ -169,7 +169,9 @@ public final class ModelBundleUpdates {
                 () -> context.execute(() -> eject(update, "too many entries arrived for it in the meantime")));
         update.old = machine;
         standIn.levelChanged(Math.max(0, state.levels().level(update.slot.name())));
-        standIn.viewChanged(state.view());
+        if (state.levels().all().containsKey(update.slot.name())) {
+            standIn.viewChanged(state.view());
+        }
         update.index = state.lastIndex();
         update.standIn = standIn;
         state.machines().replace(update.slot.number(), standIn, ModelVersion.absent(update.slot.wireVersion()));
