@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * <p><b>Flow control.</b> A member accepts more for another member while less than 8 MiB of earlier messages have not completed. Each message counts as 128
  * bytes more than its size. Beyond that, and beyond 65,536 unanswered requests, calls fail with {@link Outcome.Reason#BUSY}: wait for an earlier
  * future, and try again. A reply is dropped if 128 MiB of that member's replies already wait for this node's callback thread. A message or reply
- * has at most {@code message.limit.bytes}, which is 64 MiB by default. The members' memory budget may allow less.
+ * has at most {@code message.limit.bytes}, which is 64 MiB by default. The members' memory budget may lower the last two limits.
  *
  * <p><b>Threads.</b> All methods may be called from any thread, and none blocks. They copy the remaining bytes of a payload before they return, and
  * do not change its position. Receivers run and futures complete on the {@linkplain Group callback thread}, unless the node has the setting

@@ -3,6 +3,7 @@ package org.consort.host;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -45,7 +46,7 @@ class MemoryBudgetTest {
 
         assertTooLarge(submit(4 * MIB + 1));
         submit(4 * MIB).orThrow();
-        var entry = cluster.history("a").add(new byte[5 * MIB]);
+        var entry = cluster.history("a").add(new byte[17 * MIB]);
         cluster.network.await("a model's entry", entry::isDone);
         entry.join().orThrow();
 
@@ -127,6 +128,23 @@ class MemoryBudgetTest {
     private <T> T await(CompletableFuture<T> future) {
         cluster.network.await("an outcome", future::isDone);
         return future.join();
+    }
+
+    @Test
+    void a_backup_whose_reader_stops_fails_only_if_writes_need_its_memory() {
+        cluster.startAll("a");
+        for (boolean isFull : List.of(false, true)) {
+            ((HostedGroup) cluster.group("a")).context().memory().model(0).reportSnapshot(isFull ? 1L << 40 : 0);
+            var backup = cluster.group("a").backup(new ByteArrayOutputStream() {
+                @Override
+                public void flush() {
+                    cluster.network.run(61_000);
+                }
+            });
+            cluster.network.run(1_000);
+            cluster.network.await("the backup", backup::isDone);
+            assertEquals(isFull, backup.isCompletedExceptionally());
+        }
     }
 
     private static void assertTooLarge(Outcome<?> outcome) {

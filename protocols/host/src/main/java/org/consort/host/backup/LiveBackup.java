@@ -71,15 +71,21 @@ public final class LiveBackup {
             return;
         }
         isWriting.set(true);
+        WatchedStream watched = new WatchedStream(out);
+        watched.watch(context, () -> {
+            snapshot.discard();
+            then.accept(failure(WatchedStream.stalled()));
+        });
         // Not on the transfer executor: a slow reader must not hold up compaction or joins.
         context.executors().workers().execute(() -> {
             Outcome<Receipt> outcome = new Outcome.Done<>(at, at);
             try {
-                BackupFile.write(context.name(), snapshot::writeTo, List.of(), out);
+                BackupFile.write(context.name(), snapshot::writeTo, List.of(), watched);
             } catch (IOException | RuntimeException | Error e) {
                 snapshot.discard();
                 outcome = failure(e);
             }
+            watched.end();
             isWriting.set(false);
             then.accept(outcome);
         });

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SubmissionQueue {
 
-    /** Models rely on entries of this size, whatever the memory budget is. The largest transaction fits. */
-    private static final long MODEL_ENTRY_BYTES = 5 << 20;
+    /** Models rely on entries of this size, whatever the memory budget is. The largest state change of a service fits. */
+    private static final long MODEL_ENTRY_BYTES = 22 << 20;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final SlabPool pool;
