@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.DirectoryStream;
@@ -21,8 +23,10 @@ import org.consort.GroupSettings;
 import org.consort.MemberId;
 import org.consort.host.member.LocalMember;
 import org.consort.host.runtime.JvmDisk;
+import org.consort.host.runtime.JvmEnvironment;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -61,6 +65,31 @@ class GroupIdentityTest {
         Group a = cluster.start("a");
         cluster.network.await("a is a member", () -> a.state() == Group.State.ACTIVE);
         assertEquals(cluster.group("b").view().line(), a.view().line());
+    }
+
+    @Test
+    void a_first_seed_that_left_does_not_wait_for_a_free_port_of_its_own_machine() {
+        TestCluster cluster = new TestCluster("a");
+        cluster.network.keepsFiles = true;
+        cluster.startAll("a", "b");
+        leave(cluster, "a");
+        cluster.kill("b");
+        cluster.network.vacant.add("at-b");
+
+        cluster.startAll("a");
+    }
+
+    @Test
+    void only_a_free_loopback_port_is_vacant(@TempDir Path data) throws IOException {
+        try (JvmEnvironment environment = new JvmEnvironment("a", data, false)) {
+            int port;
+            try (ServerSocket member = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+                port = member.getLocalPort();
+                assertEquals(false, environment.isVacant("127.0.0.1:" + port));
+            }
+            assertTrue(environment.isVacant("127.0.0.1:" + port));
+            assertEquals(false, environment.isVacant("192.0.2.1:" + port));
+        }
     }
 
     @Test

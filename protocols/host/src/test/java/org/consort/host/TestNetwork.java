@@ -49,6 +49,8 @@ final class TestNetwork {
     /** How long it takes until a dial of a silent address fails. */
     long dialTimeoutNanos;
 
+    final Set<String> vacant = new HashSet<>();
+
     /** The heap of nodes that are started from now on. */
     long heapBytes = MemoryShare.NOMINAL_HEAP_BYTES;
 
@@ -249,6 +251,11 @@ final class TestNetwork {
         @Override
         public CrashReporter crashReporter() {
             return reporters.of(node);
+        }
+
+        @Override
+        public boolean isVacant(String address) {
+            return vacant.contains(address);
         }
 
         @Override

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.consort.Member;
 import org.consort.MemberId;
@@ -191,7 +192,10 @@ public final class CrashReports implements MembershipListener {
             context.finish(End.RENEWED, "the clock of this node was set back since its last start");
             return;
         }
-        context.notes().wasWith(last.others());
+        // So the nodes of one machine can stop and start one after the other.
+        List<String> others = new ArrayList<>(last.others());
+        others.removeIf(name -> context.environment().isVacant(last.leftBehind().getOrDefault(name, "")));
+        context.notes().wasWith(others);
         last.addresses().forEach(search::seek);
     }
 
@@ -466,7 +470,7 @@ public final class CrashReports implements MembershipListener {
         return new Update(
                 Set.copyOf(leftOut),
                 state.missing().ids(),
-                new LastView(report, List.copyOf(state.otherNames()), addressesOfOthers()),
+                new LastView(report, List.copyOf(state.otherNames()), addressesOfOthers(), Map.of()),
                 addresses,
                 message);
     }
@@ -480,6 +484,14 @@ public final class CrashReports implements MembershipListener {
             }
         }
         addresses.addAll(state.missing().addresses());
+        return addresses;
+    }
+
+    private Map<String, String> leftBehind() {
+        Map<String, String> addresses = new TreeMap<>();
+        state.view().members().stream()
+                .filter(member -> !member.id().equals(context.self()))
+                .forEach(member -> addresses.put(member.name(), state.addressOf(member)));
         return addresses;
     }
 
@@ -623,7 +635,8 @@ public final class CrashReports implements MembershipListener {
     public void close(boolean left) {
         // The others have the group's state. If this node returns, it must hear from them before it founds the group.
         Optional<LastView> remembered = left && !state.otherNames().isEmpty()
-                ? end.map(last -> new LastView(last, List.copyOf(state.otherNames()), addressesOfOthers()))
+                ? end.map(
+                        last -> new LastView(last, List.copyOf(state.otherNames()), addressesOfOthers(), leftBehind()))
                 : Optional.empty();
         // The others may not have heard that this member has left, and would wait for it.
         boolean isAlone = left && state.view().size() == 1;

@@ -80,6 +80,11 @@ public interface Environment {
      */
     List<String> addressesOf(String host) throws IOException;
 
+    /** Whether this is a loopback address at which no process listens. Unlike a dial, the check can't be misled by a firewall. Does not block. */
+    default boolean isVacant(String address) {
+        return false;
+    }
+
     /** Opens the place for the files of a group. The caller closes it when it has left the group. */
     Disk disk(String group);
 

@@ -2,6 +2,8 @@ package org.consort.host.runtime;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -16,6 +18,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.consort.Registration;
 import org.consort.spi.Blocking;
 import org.slf4j.Logger;
@@ -131,6 +135,23 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
         JvmDisk disk = new JvmDisk(dataDirectory.path().resolve("log-" + group));
         disks.put(group, disk);
         return disk;
+    }
+
+    @Override
+    public boolean isVacant(String address) {
+        Matcher loopback =
+                Pattern.compile("(127(?:\\.\\d+){3}|\\[[0:]+:1]):(\\d{1,5})").matcher(address);
+        if (!loopback.matches()) {
+            return false;
+        }
+        try (Socket socket = new Socket()) {
+            // A socket that does not listen lets a starting node bind the same port.
+            socket.setReuseAddress(true);
+            socket.bind(new InetSocketAddress(loopback.group(1), Integer.parseInt(loopback.group(2))));
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package org.consort.host.wire;
 
 import java.util.List;
+import java.util.Map;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
@@ -11,8 +12,10 @@ import org.consort.spi.MalformedException;
  * @param report what the other members have to know if this node crashes
  * @param others names of the other members, and of those that the group continued without although they may be alive
  * @param addresses of all these, each with the name of its transport
+ * @param leftBehind if the member left cleanly, the address of each other member by its name; otherwise empty
  */
-public record LastView(CrashReport report, List<String> others, List<String> addresses) {
+public record LastView(
+        CrashReport report, List<String> others, List<String> addresses, Map<String, String> leftBehind) {
 
     /** Copies the lists. */
     public LastView {
@@ -25,7 +28,7 @@ public record LastView(CrashReport report, List<String> others, List<String> add
         report.write(out);
         ViewCodec.texts(out, others);
         ViewCodec.texts(out, addresses);
-        return out;
+        return out.putTexts(leftBehind);
     }
 
     /**
@@ -34,7 +37,7 @@ public record LastView(CrashReport report, List<String> others, List<String> add
      * @throws MalformedException if it is malformed
      */
     public static LastView read(ByteReader in) {
-        LastView read = new LastView(CrashReport.read(in), ViewCodec.texts(in), ViewCodec.texts(in));
+        LastView read = new LastView(CrashReport.read(in), ViewCodec.texts(in), ViewCodec.texts(in), in.getTexts());
         in.atEnd();
         return read;
     }

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -43,7 +44,7 @@ class LastViewFileTest {
 
     private static LastView view(long number) {
         CrashReport report = new CrashReport(new MemberId("a", 7), 1, 5, number, Set.of((int) number), false);
-        return new LastView(report, List.of("b"), List.of("tcp@127.0.0.1:7800"));
+        return new LastView(report, List.of("b"), List.of("tcp@127.0.0.1:7800"), Map.of());
     }
 
     private void write(long... numbers) throws IOException {
@@ -131,7 +132,7 @@ class LastViewFileTest {
         file.discard();
         assertThrows(IOException.class, () -> LastViewFile.read(disk));
 
-        file.write(new LastView(view(2).report(), List.of(), List.of()));
+        file.write(new LastView(view(2).report(), List.of(), List.of(), Map.of()));
         file.discard();
         assertEquals(Optional.empty(), LastViewFile.read(disk));
     }
@@ -139,7 +140,7 @@ class LastViewFileTest {
     /** The earlier view would allow the node to found the group. */
     @Test
     void an_earlier_view_does_not_count_if_the_disk_has_no_inode_left_for_the_next() throws IOException {
-        new LastViewFile(disk).write(new LastView(view(1).report(), List.of(), List.of()));
+        new LastViewFile(disk).write(new LastView(view(1).report(), List.of(), List.of(), Map.of()));
         int inodes = disk.names().size();
         Disk full = (Disk) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
