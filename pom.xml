@@ -1034,7 +1034,8 @@ Consort-Holds: node
           <plugin>
             <groupId>org.moditect</groupId>
             <artifactId>moditect-maven-plugin</artifactId>
-            <version>1.2.2.Final</version>
+            <!-- Later versions, up to 1.3.0 at least, make the jar unreadable for other users. -->
+            <version>1.1.0</version>
             <executions>
               <execution>
                 <phase>package</phase>

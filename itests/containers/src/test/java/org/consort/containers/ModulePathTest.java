@@ -32,6 +32,17 @@ class ModulePathTest {
         }
     }
 
+    /** Otherwise only the user who built the distribution could run it. */
+    @Test
+    void adding_the_descriptor_keeps_the_permissions_of_a_jar() throws IOException {
+        var plain = Files.getPosixFilePermissions(ConsortScript.distribution().resolve("lib/consort-launcher.jar"));
+        for (Path jar : jars()) {
+            if (jar.getFileName().toString().startsWith("consort-")) {
+                assertEquals(plain, Files.getPosixFilePermissions(jar), jar.toString());
+            }
+        }
+    }
+
     /** The compiler does not see the descriptors, but bnd knows which packages the classes use. */
     @Test
     void each_module_can_read_the_packages_that_it_uses() throws IOException {
