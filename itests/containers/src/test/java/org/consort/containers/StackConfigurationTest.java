@@ -53,7 +53,8 @@ class StackConfigurationTest {
     }
 
     private void configure(TestHome home, String... stack) throws IOException {
-        List<String> lines = new ArrayList<>(List.of("# Written by a person.", "name = " + TestHome.GROUP, seeds));
+        List<String> lines = new ArrayList<>(
+                List.of("# Written by a person.", "name = " + TestHome.GROUP, "found.delay.ms = 0", seeds));
         lines.addAll(List.of(stack));
         home.configure(GROUP, lines.toArray(String[]::new));
     }
