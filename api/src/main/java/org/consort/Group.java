@@ -52,6 +52,8 @@ public interface Group extends Messenger {
         public enum Kind {
             /** This node is not {@link State#ACTIVE}. */
             UNAVAILABLE,
+            /** This node's protocol hangs, or has thrown an exception and the node has not rejoined yet. */
+            PROTOCOL_FAILED,
             /** This node can't write its log. */
             DISK_FAILING,
             /** A model distrusts this node's state, but no other member has one. */

@@ -149,7 +149,7 @@ class ProbeTest {
                     home::log);
             home.run("shell", "stack set faulty window.bytes=90000").expect(0);
 
-            provoke("stall", home, port);
+            stall(home, port);
             assertEquals(200, status(port, "live"));
             String command = home.advice();
             home.run("status").expect(2).says("BLOCKED").says("nothing was ordered for 5 s");
@@ -164,17 +164,23 @@ class ProbeTest {
             home.run("shell", "submit again").expect(0);
             home.run("shell", "stack show").says("faulty{window.bytes=90000}");
 
-            provoke("throw", home, port);
-            home.run("status").expect(2).says("LEFT").says("planted").says("until it is restarted");
+            Files.createFile(home.folder().resolve("throw"));
+            home.run("shell", "submit fatal");
+            Await.until(
+                    "the previous protocol",
+                    () -> home.run("shell", "stack show").output().contains("ring over"),
+                    home::log);
+            assertTrue(home.log().contains("protocol 'faulty' (bundle test-faulty"), home::log);
+            home.run("shell", "submit again").expect(0);
         } finally {
             home.run("stop", "--force");
         }
     }
 
-    /** Makes the protocol of a ready node fail, and waits until the node is not ready. */
-    private void provoke(String fault, TestHome home, int port) throws Exception {
+    /** Makes the protocol of a ready node stall, and waits until the node is not ready. */
+    private void stall(TestHome home, int port) throws Exception {
         Await.until("ready", () -> status(port, "ready") == 200, home::log);
-        Files.createFile(home.folder().resolve(fault));
+        Files.createFile(home.folder().resolve("stall"));
         Curl message = new Curl("POST", "http://127.0.0.1:" + port + "/v1/groups/test/messages", "hello");
         var unused = client.sendAsync(message.request(), HttpResponse.BodyHandlers.discarding());
         Await.until("not ready", () -> status(port, "ready") == 503, home::log);

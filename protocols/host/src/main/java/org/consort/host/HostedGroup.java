@@ -84,6 +84,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     private final CompletableFuture<Void> filesClosed = new CompletableFuture<>();
 
     private final LeaveGrace grace;
+    private final HangDetector hangs;
 
     private final Map<String, Consumer<DirectMessage>> receivers = new ConcurrentHashMap<>();
     private final Messenger defaultSubject = new GroupMessenger(this, DEFAULT_SUBJECT);
@@ -104,6 +105,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         this.status = host.status();
         this.retained = new RetainedState(host);
         this.whenLeft = whenLeft;
+        this.hangs = new HangDetector(name());
         this.ejections = host.settings().rejoinBackoff();
         this.left = callbacks().future();
         this.grace = new LeaveGrace(
@@ -132,7 +134,18 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
             new JoinReminder(this, host.environment(), System.err).begin();
         }
         var unused = status.joined().thenRun(() -> JvmWarmup.of(host.modules(), host.environment()));
+        if (host.environment().mayBlock()) {
+            checkForHang();
+        }
         openMember(List.of());
+    }
+
+    private void checkForHang() {
+        local().ifPresentOrElse(
+                        of -> hangs.check(of.threadSilence(), of::threadStack, of::describeProtocol), hangs::clear);
+        if (status.state() != State.LEFT) {
+            host.environment().after(HangDetector.INTERVAL_NANOS, this::checkForHang);
+        }
     }
 
     /** The identity of a node's next member. Its incarnation is greater than {@code after}. */
@@ -205,7 +218,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
                 rejoin(why, learned, 0);
             }
             case DIVERGED, RENEWED, MOVED -> rejoin(why, learned, 0);
-            case EJECTED -> {
+            case EJECTED, PROTOCOL_FAILED -> {
                 ejections.recordFailure(self().name(), nowNanos);
                 rejoin(why, learned, ejections.waitNanos(self().name(), nowNanos));
             }
@@ -320,12 +333,12 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     @Override
     public State state() {
-        return status.state();
+        return hangs.correct(status.state());
     }
 
     @Override
     public String stateDetail() {
-        return status.stateDetail();
+        return hangs.hang().orElseGet(status::stateDetail);
     }
 
     @Override
@@ -364,10 +377,10 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     @Override
     public Status status() {
         Optional<LocalMember> member = local();
-        return status.snapshot(
+        return hangs.correct(status.snapshot(
                 retained.index() > 0 || member.filter(LocalMember::hasLastCopy).isPresent(),
                 Duration.ofNanos(host.settings().timing().suspicionNanos()),
-                member.map(LocalMember::threadSilence).orElse(Duration.ZERO));
+                member.map(LocalMember::threadSilence).orElse(Duration.ZERO)));
     }
 
     @Override

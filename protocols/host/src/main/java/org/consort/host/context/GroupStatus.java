@@ -51,6 +51,9 @@ public final class GroupStatus {
         }
     }
 
+    /** A protocol of this type threw an exception, which ended this node's member. */
+    public record ProtocolFailure(String type, String message) {}
+
     private final String name;
     private final Callbacks callbacks;
     private final GroupCounters counters;
@@ -66,6 +69,8 @@ public final class GroupStatus {
     private volatile List<VoterId> voters = List.of();
     private volatile List<VersionLevel> versions = List.of();
     private volatile ProtocolStack stack;
+    private volatile Optional<ProtocolStack> previousProtocol = Optional.empty();
+    private volatile Optional<ProtocolFailure> protocolFailure = Optional.empty();
     private volatile String transport;
     private volatile Map<String, String> protocolStatistics = Map.of();
     private volatile OptionalLong warningDueNanos = OptionalLong.empty();
@@ -174,6 +179,7 @@ public final class GroupStatus {
         epoch = inEpoch;
         stack = on;
         view = first;
+        protocolFailure = Optional.empty();
         status = new Status(State.ACTIVE, "");
         warningDueNanos = OptionalLong.empty();
         statistics(ofProtocol);
@@ -187,11 +193,30 @@ public final class GroupStatus {
 
     /** Another epoch has begun. */
     public void stackChanged(ProtocolStack on, long begun, Map<String, String> ofProtocol) {
+        if (!on.protocol().equals(stack.protocol())) {
+            previousProtocol = Optional.of(stack);
+        }
         stack = on;
         epoch = begun;
         statistics(ofProtocol);
         ProtocolStack shown = GroupSecurity.outer(on);
         callbacks.execute(() -> listeners.each(l -> l.onStack(shown, begun)));
+    }
+
+    /** The last stack with another protocol than this one that has run at this node. */
+    public Optional<ProtocolStack> stackBefore(String protocol) {
+        return hasJoined() && !stack.protocol().equals(protocol)
+                ? Optional.of(stack)
+                : previousProtocol.filter(previous -> !previous.protocol().equals(protocol));
+    }
+
+    /** The failure is part of the status until this node is a member again. */
+    public void protocolFailed(ProtocolFailure failure) {
+        protocolFailure = Optional.of(failure);
+    }
+
+    public Optional<ProtocolFailure> protocolFailure() {
+        return protocolFailure;
     }
 
     /** Name of the transport that the group runs on, or on which this node looks for it. */
@@ -221,7 +246,14 @@ public final class GroupStatus {
 
     /** This node is not active, for this reason. */
     public void state(State state, String why) {
-        state(new Status(state, why));
+        state(protocolFailure
+                .map(ProtocolFailure::message)
+                .map(failure -> new Status(
+                        state,
+                        List.of(
+                                new Condition(Condition.Kind.UNAVAILABLE, failure + "; " + why),
+                                new Condition(Condition.Kind.PROTOCOL_FAILED, failure))))
+                .orElse(new Status(state, why)));
     }
 
     /** @param conditions the most urgent one first */

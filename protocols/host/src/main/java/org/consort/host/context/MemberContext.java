@@ -49,6 +49,8 @@ public final class MemberContext {
         RENEWED,
         /** Its state can't be trusted, or it blocks the other members. */
         FAILED,
+        /** Its protocol threw an exception. Its state is intact, and only in memory. */
+        PROTOCOL_FAILED,
         /** A model ejected it, so that it starts again with the group's state. */
         EJECTED,
         /** The group runs on another transport. */

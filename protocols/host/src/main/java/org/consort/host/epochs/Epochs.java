@@ -51,6 +51,15 @@ public final class Epochs {
             this.ownOrdinal = ownOrdinal;
         }
 
+        void create() {
+            Protocol made = stack.factory().create(stack.settings(), self, this);
+            machine = made instanceof ProtocolStandIn.Machine ? made : new GuardedProtocol(made, this::threw);
+        }
+
+        void threw(Throwable cause) {
+            listener.protocolThrew(stack.factory(), cause);
+        }
+
         Protocol machine() {
             return Objects.requireNonNull(
                     machine, "the factory used the ProtocolContext before it had returned the protocol");
@@ -210,6 +219,14 @@ public final class Epochs {
     }
 
     private void start(Epoch epoch, EpochStart epochStart, boolean continues, long nowNanos) {
+        if (epoch.machine == null) {
+            try {
+                epoch.create();
+            } catch (Exception | Error e) {
+                epoch.threw(e);
+                throw e;
+            }
+        }
         epoch.epochLog =
                 listener.openLog(epoch.stack, epoch.machine(), continues).orElse(null);
         if (epoch.stack.isInMemory()) {
@@ -219,15 +236,15 @@ public final class Epochs {
     }
 
     private Epoch make(ResolvedStack stack, long number, View view) {
-        Epoch epoch = new Epoch(number, ordinalIn(view), stack);
-        epoch.machine = stack.factory().create(stack.settings(), self, epoch);
-        return epoch;
+        return new Epoch(number, ordinalIn(view), stack);
     }
 
     /** Creates the machine of the next epoch, idle: whatever can fail in that fails before anything has changed. */
     public void prepare(ResolvedStack stack, View view) {
         dropPrepared();
-        prepared = make(stack, current().number + 1, view);
+        Epoch next = make(stack, current().number + 1, view);
+        next.create();
+        prepared = next;
     }
 
     /** The stack of the prepared machine, whose bundle may be on its way out already. */
@@ -321,6 +338,11 @@ public final class Epochs {
     public Protocol machine() {
         Epoch now = current;
         return now == null ? null : now.machine;
+    }
+
+    /** The factory of the current machine, if there is one. */
+    public Optional<ProtocolFactory> factory() {
+        return Optional.ofNullable(current).map(epoch -> epoch.stack.factory());
     }
 
     /** The current epoch; 0 if there is none. */
@@ -465,8 +487,12 @@ public final class Epochs {
         dropPrepared();
         Epoch now = current;
         current = null;
-        if (now != null) {
-            now.machine().stop().forEach(block -> block.slab().release());
+        if (now != null && now.machine != null) {
+            try {
+                now.machine().stop().forEach(block -> block.slab().release());
+            } catch (Exception | Error e) {
+                GuardedProtocol.logCleanupFailure(e);
+            }
             now.machine().close();
         }
     }

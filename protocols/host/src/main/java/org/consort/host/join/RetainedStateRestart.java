@@ -13,11 +13,14 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.discovery.GroupSearch;
+import org.consort.host.epochs.ResolvedStack;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.membership.Membership;
 import org.consort.host.models.MemberModels;
 import org.consort.host.recovery.TransportRedirect;
 import org.consort.host.state.GroupState;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Continues the group with the state that this node has retained: if no node is in the group and none has retained more, or if an operator
@@ -25,13 +28,15 @@ import org.consort.host.state.GroupState;
  */
 final class RetainedStateRestart {
 
+    private static final Logger LOG = LoggerFactory.getLogger(RetainedStateRestart.class);
+
     /**
      * An operator wants this node to continue with the state that it has retained.
      *
      * @param round after which it is decided, so that each node in reach has been asked since
      */
     private record ForceRequest(
-            String protocol, Force how, int round, CompletableFuture<Outcome<StackChangeResult>> outcome) {}
+            ProtocolStack stack, Force how, int round, CompletableFuture<Outcome<StackChangeResult>> outcome) {}
 
     private final MemberContext context;
     private final GroupState state;
@@ -58,6 +63,13 @@ final class RetainedStateRestart {
 
     /** No other node is in the group, and none has retained more of its state. */
     void restore() {
+        if (forced.isEmpty() && hasProtocolFailed() && replacement().isEmpty()) {
+            context.explain(
+                    "no node is in the group, and this one has its newest state. Continue with this protocol or another one: consort shell \"stack set "
+                            + context.name() + " PROTOCOL --force\"");
+            search.pause(context.now());
+            return;
+        }
 
         context.explain("restoring the state that this node retained before it started to rejoin, to continue with it");
         state.retained().makeRoom();
@@ -65,6 +77,48 @@ final class RetainedStateRestart {
             state.retained().abandon();
             context.finish(End.RENEWED, "the retained state can't be restored: " + e);
         });
+    }
+
+    private boolean hasProtocolFailed() {
+        return context.status()
+                .protocolFailure()
+                .filter(failure -> failure.type().equals(state.retained().protocol()))
+                .isPresent();
+    }
+
+    /** The stack with another protocol that is to continue: the operator's choice, or else the one before a protocol that has failed. */
+    private Optional<ProtocolStack> replacement() {
+        String protocol = state.retained().protocol();
+        if (forced.isPresent()) {
+            return forced.map(ForceRequest::stack)
+                    .filter(stack -> !stack.protocol().equals(protocol));
+        }
+        return context.status()
+                .stackBefore(protocol)
+                .filter(stack ->
+                        hasProtocolFailed() && context.modules().protocolTypes().contains(stack.protocol()));
+    }
+
+    /** Replaces the protocol of the restored state. If that is not possible, returns the reason and changes nothing. */
+    private Optional<String> replaceProtocol(ProtocolStack other) {
+        ProtocolStack stack =
+                new ProtocolStack(other.protocol(), state.namedStack().transport(), other.settings());
+        Optional<String> refusal = state.refusalToForce(stack);
+        if (refusal.isPresent()) {
+            return refusal;
+        }
+        if (state.stackOf(stack, state.mainPath())
+                .filter(ResolvedStack::isInMemory)
+                .isEmpty()) {
+            return Optional.of("force an installed protocol in memory first, and change the stack afterwards");
+        }
+        LOG.warn(
+                "CONSORT-H307 group={} continues on protocol '{}' in place of '{}'",
+                context.name(),
+                stack.protocol(),
+                state.retained().protocol());
+        state.forceStack(stack);
+        return Optional.empty();
     }
 
     private void restored(GroupSnapshot.Head head) {
@@ -79,21 +133,21 @@ final class RetainedStateRestart {
             redirect.to(transport, "the retained state belongs to a group on transport '" + transport + "'");
             return;
         }
-        Optional<String> refusal =
-                forced.filter(request -> !request.protocol().equals(head.stack().protocol()))
-                                .isPresent()
-                        ? Optional.of("its group runs on protocol '"
-                                + head.stack().protocol() + "': force that protocol, and change it afterwards")
-                        : state.adopt(head).or(state::otherTransport);
+        Optional<String> refusal = state.adopt(head)
+                .or(state::otherTransport)
+                .or(() -> replacement().flatMap(this::replaceProtocol));
         if (refusal.isPresent()) {
             String why = "this node can't continue with the state that it has retained: " + refusal.get();
             context.explain(why);
             refuseForce(why);
             search.pause(context.now());
         } else {
+            // If the protocol fails to start, the request has had an effect, and must not be refused.
+            Optional<ForceRequest> granted = forced;
+            forced = Optional.empty();
             state.retained().discard();
-            membership.continueAlone(forced.isPresent());
-            forced.ifPresent(request -> settle(
+            membership.continueAlone(granted.isPresent());
+            granted.ifPresent(request -> settle(
                     request,
                     new Outcome.Done<>(
                             Receipt.NONE,
@@ -102,7 +156,6 @@ final class RetainedStateRestart {
                                     head.lastIndex(),
                                     state.view().line(),
                                     List.copyOf(others)))));
-            forced = Optional.empty();
         }
     }
 
@@ -120,7 +173,7 @@ final class RetainedStateRestart {
             return false;
         }
         refuseForce("superseded by a later request");
-        forced = Optional.of(new ForceRequest(wanted.protocol(), how, search.rounds() + 1, outcome));
+        forced = Optional.of(new ForceRequest(wanted, how, search.rounds() + 1, outcome));
         search.beginSoon(context.now());
         return true;
     }

@@ -61,6 +61,10 @@ public final class LogApplier {
     private volatile StateMachineLookup models = new StateMachineLookup(List.of());
     private Optional<View> view = Optional.empty();
     private long lastIndex;
+
+    /** The blocks and views that are being applied, or whose application ended with an exception. */
+    private int unfinished;
+
     private int done;
 
     public LogApplier(MemberId self, SubmissionQueue submissions, GroupContext host, HostEntries hostEntries) {
@@ -148,9 +152,11 @@ public final class LogApplier {
     /** Applies a view at this position of the log. */
     public void install(View next) {
         InvariantViolation.check(next.index() == lastIndex + 1, "a view at %d after entry %d", next.index(), lastIndex);
+        unfinished++;
         lastIndex = next.index();
         lineage.install(view.orElse(next), next);
         enter(next);
+        unfinished--;
     }
 
     /** The same view, with its members at other addresses. */
@@ -188,7 +194,9 @@ public final class LogApplier {
         long seq = fault.isEmpty() ? Entries.seq(block.slab().bytes(), block.offset()) : 0;
         if (fault.isEmpty()) {
             int known = duplicateCount(duplicates.watermark(row), seq, block.entries(), atomic);
+            unfinished++;
             apply(block, firstIndex, epoch, known);
+            unfinished--;
             duplicates.advance(row, Math.max(duplicates.watermark(row), seq + block.entries() - 1));
             counters.add(Count.DUPLICATES_REMOVED, known);
         } else {
@@ -202,6 +210,11 @@ public final class LogApplier {
             }
             lineage.ordered(block.origin(), seq, block.entries());
         }
+    }
+
+    /** Whether the models are in the middle of a block or view. If that ends with an exception, they stay so. */
+    public boolean isApplying() {
+        return unfinished > 0;
     }
 
     /** Whether a block comes from a member of the view. */

@@ -36,6 +36,7 @@ final class DutyCycle {
     private long nextTickNanos;
     private long wakeNanos = Long.MAX_VALUE;
     private volatile long tickedNanos;
+    private volatile Thread thread = Thread.currentThread();
 
     DutyCycle(MemberContext context, Work work, long tickNanos) {
         this.context = context;
@@ -72,6 +73,7 @@ final class DutyCycle {
         if (now >= nextTickNanos) {
             nextTickNanos = now + (context.phase() == Phase.JOINING ? joinTickNanos : tickNanos);
             tickedNanos = now;
+            thread = Thread.currentThread();
             work.tick(now);
         }
     }
@@ -79,6 +81,11 @@ final class DutyCycle {
     /** When the group's thread last ran its periodic work. Any thread. */
     long tickedNanos() {
         return tickedNanos;
+    }
+
+    /** The thread that last ran the periodic work. Any thread. */
+    Thread thread() {
+        return thread;
     }
 
     /** Sets the timer again, since another thread runs the timers from now on. */

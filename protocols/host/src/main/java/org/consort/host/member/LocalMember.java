@@ -25,6 +25,7 @@ import org.consort.View;
 import org.consort.VoterId;
 import org.consort.host.backup.LiveBackup;
 import org.consort.host.context.GroupContext;
+import org.consort.host.context.GroupStatus.ProtocolFailure;
 import org.consort.host.context.HostSettings;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
@@ -47,6 +48,7 @@ import org.consort.host.membership.Membership;
 import org.consort.host.membership.VoterChanges;
 import org.consort.host.merge.DivergenceRecorder;
 import org.consort.host.merge.PartitionMerge;
+import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.metrics.PauseMeter;
 import org.consort.host.models.GroupModels;
 import org.consort.host.models.MemberModels;
@@ -94,6 +96,7 @@ import org.consort.spi.MemoryShare;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.protocol.VoterSet;
 import org.consort.spi.transport.Channel;
@@ -191,6 +194,8 @@ public final class LocalMember {
     final LinkEvents links;
     final FrameDispatcher frames;
     final DutyCycle dutyCycle;
+
+    private Optional<ProtocolFailure> protocolFailure = Optional.empty();
 
     /** @param learned addresses at which earlier incarnations have met the group */
     LocalMember(GroupContext host, Owner owner, NetworkPath path, Collection<String> learned) {
@@ -458,6 +463,16 @@ public final class LocalMember {
         return Duration.ofNanos(context.now() - dutyCycle.tickedNanos());
     }
 
+    /** The stack of the group's thread. Any thread. */
+    public StackTraceElement[] threadStack() {
+        return dutyCycle.thread().getStackTrace();
+    }
+
+    /** Names the running protocol and its bundle. Any thread, while the group's thread hangs. */
+    public String describeProtocol() {
+        return epochs.factory().map(context.modules()::describe).orElse("the protocol");
+    }
+
     /** Adds this member's statistics, by name. Any thread. */
     public void describe(Map<String, String> into) {
         into.put("inbox.bytes", String.valueOf(submissions.usedBytes()));
@@ -481,7 +496,12 @@ public final class LocalMember {
         if (context.phase() == Phase.OVER) {
             return;
         }
-        End end = asked == End.EXCLUDED ? excluded() : asked;
+        End end = switch (asked) {
+            case EXCLUDED -> excluded();
+            case FAILED -> failed();
+            default -> asked;
+        };
+        protocolFailure.ifPresent(context.status()::protocolFailed);
         String why = end == End.EJECTED ? context.ejection() : because;
         long now = context.now();
         boolean restoring = joiner.isRestoring();
@@ -519,7 +539,9 @@ public final class LocalMember {
         if (end != End.LEFT && end != End.FAILED) {
             state.retained().retainAgain(state);
         }
-        if (context.phase() == Phase.MEMBER && !context.isEjected() && (end == End.RENEWED || end == End.EXCLUDED)) {
+        if (context.phase() == Phase.MEMBER
+                && !context.isEjected()
+                && (end == End.RENEWED || end == End.EXCLUDED || end == End.PROTOCOL_FAILED)) {
             state.retained().retainAsFallback(state);
         }
         if (end == End.DIVERGED || end == End.EJECTED) {
@@ -545,7 +567,7 @@ public final class LocalMember {
      * if this member has left the group, and nobody waits for it.
      */
     private boolean announceEnd(End end, String why) {
-        if (end == End.FAILED) {
+        if (end == End.FAILED || end == End.PROTOCOL_FAILED) {
             statistics.announceFailure(why);
         }
         boolean agreed = state.excluded().isPresent() || state.isAlone();
@@ -574,6 +596,13 @@ public final class LocalMember {
         storage.close();
         protocolUpdate.close();
         transportUpdate.close();
+    }
+
+    /** A protocol's bug may strike all members at once, so a state that is only in memory has to outlive the member. */
+    private End failed() {
+        return protocolFailure.isPresent() && !applier.isApplying() && !state.isDurable()
+                ? End.PROTOCOL_FAILED
+                : End.FAILED;
     }
 
     private End excluded() {
@@ -756,6 +785,24 @@ public final class LocalMember {
                 divergence.block(block, firstIndex);
             }
             stackChange.endEpochIfDecided();
+        }
+
+        @Override
+        public void protocolThrew(ProtocolFactory factory, Throwable cause) {
+            if (context.phase() == Phase.MEMBER
+                    && protocolFailure.isEmpty()
+                    && !applier.isApplying()
+                    && !(cause instanceof OutOfMemoryError)) {
+                String message = context.modules().describe(factory) + " has failed";
+                protocolFailure = Optional.of(new ProtocolFailure(factory.type(), message));
+                context.counters().add(Count.PROTOCOL_FAILURES);
+                LOG.error(
+                        "CONSORT-H119 group={} member={} {}: {}",
+                        context.name(),
+                        context.self(),
+                        message,
+                        cause.toString());
+            }
         }
 
         @Override

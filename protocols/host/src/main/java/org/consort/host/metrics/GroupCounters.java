@@ -36,6 +36,8 @@ public final class GroupCounters {
         /** How often the member that orders the log has changed, checked once a second. */
         LEADER_CHANGES,
         REJOINS,
+        /** How often an exception of its protocol ended this node's member. */
+        PROTOCOL_FAILURES,
         /** Members that models ejected, this one or others. */
         EJECTIONS,
         DIVERGENCES,

@@ -9,6 +9,8 @@ import org.consort.host.modules.ModuleRegistry;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.FrameworkUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -114,6 +116,14 @@ final class ServiceModuleRegistry implements ModuleRegistry {
     @Override
     public synchronized List<ModelFactory> abstractions() {
         return List.copyOf(abstractions);
+    }
+
+    @Override
+    public String origin(Object module) {
+        Bundle bundle = FrameworkUtil.getBundle(module.getClass());
+        return bundle == null
+                ? ModuleRegistry.super.origin(module)
+                : "bundle " + bundle.getSymbolicName() + " " + bundle.getVersion();
     }
 
     @Override

@@ -37,6 +37,7 @@ public final class RetainedState {
     private volatile long index;
     private volatile long line;
     private long epoch;
+    private String protocol = "";
     private long number;
     private long digest;
     private long next;
@@ -58,6 +59,11 @@ public final class RetainedState {
     /** The last entry of the log in this state; 0 if there is none. */
     public long index() {
         return index;
+    }
+
+    /** The type of the protocol that the group ran on when the state was retained. */
+    public String protocol() {
+        return protocol;
     }
 
     public StateCopy describe() {
@@ -117,6 +123,7 @@ public final class RetainedState {
         saveUnlessIn(of.view(), of.lastIndex(), of.lineage());
         index = of.lastIndex();
         epoch = of.epoch();
+        protocol = of.namedStack().protocol();
         line = of.view().line();
         number = of.view().number();
         digest = of.lineage().digestAt(number);

@@ -1,0 +1,199 @@
+package org.consort.host;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiPredicate;
+import org.consort.Force;
+import org.consort.Group;
+import org.consort.GroupSettings;
+import org.consort.MemberId;
+import org.consort.Outcome;
+import org.consort.ProtocolStack;
+import org.consort.View;
+import org.consort.host.epochs.GuardedProtocol;
+import org.consort.spi.Settings;
+import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.protocol.ProtocolFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A protocol that throws exceptions does not take the group's state with it. */
+class ProtocolFailureTest {
+
+    private static final ProtocolStack SOUND = ProtocolStack.of("sequencer");
+    private static final ProtocolStack FAULTY = ProtocolStack.of("faulty");
+
+    private final TestCluster cluster = new TestCluster("a", "b", "c");
+
+    /** Whether a node's protocol throws in a method. */
+    private BiPredicate<String, String> fails = (node, method) -> false;
+
+    ProtocolFailureTest() {
+        cluster.protocols = List.of(new Sequencer.Factory(), new Faulty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "start",
+                "linkUp",
+                "statistics",
+                "accepts",
+                "submit",
+                "burstEnd",
+                "nextDeadlineNanos",
+                "start|stop|close"
+            })
+    void a_group_returns_to_its_previous_protocol(String methods) {
+        cluster.startAll("a", "b", "c");
+        cluster.submit("a", "before");
+        fails = (node, method) -> method.matches(methods);
+
+        var unused = cluster.group("a").changeStack(FAULTY);
+
+        awaitFailure("a");
+        assertContinuesWith("sequencer", "before");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 23, 46, 69, 92, 115, 138, 161, 184, 207, 230, 253})
+    void acknowledged_entries_survive_a_failure_under_load(int at) {
+        cluster.startAll("a", "b", "c");
+        cluster.submit("a", "before");
+        var changed = cluster.group("a").changeStack(FAULTY);
+        cluster.network.await("the change", changed::isDone);
+        List<String> acknowledged = new ArrayList<>(cluster.history("a").entries);
+        int[] calls = {at};
+        fails = (node, method) -> calls[0]-- <= 0;
+        for (int i = 0; calls[0] >= 0; i++) {
+            String text = at + "/" + i;
+            var unused = cluster.history("abc".substring(i % 3, i % 3 + 1))
+                    .add(text)
+                    .thenAccept(outcome -> {
+                        if (outcome instanceof Outcome.Done) {
+                            acknowledged.add(text);
+                        }
+                    });
+            cluster.network.run(1);
+        }
+        cluster.network.await(
+                "the previous protocol",
+                () -> cluster.groups.values().stream()
+                        .allMatch(group -> group.stack().protocol().equals("sequencer")));
+        assertContinuesWith("sequencer", acknowledged.toArray(String[]::new));
+    }
+
+    @Test
+    void the_others_continue_if_it_fails_at_one_member() {
+        foundOnFaulty();
+        fails = (node, method) -> node.equals("c");
+        awaitFailure("c");
+        fails = (node, method) -> false;
+        assertContinuesWith("faulty", "before");
+    }
+
+    @Test
+    void without_a_previous_protocol_the_group_waits_for_an_operator() {
+        foundOnFaulty();
+        fails = (node, method) -> true;
+        Group a = cluster.group("a");
+        cluster.network.await("advice", () -> a.stateDetail().contains("PROTOCOL --force"));
+        for (Group group : cluster.groups.values()) {
+            assertEquals(Group.State.JOINING, group.state());
+            assertTrue(group.status().has(Group.Condition.Kind.PROTOCOL_FAILED));
+            assertTrue(group.stateDetail().contains(Faulty.class.getName()), group::stateDetail);
+        }
+
+        assertInstanceOf(Outcome.NotExecuted.class, force(ProtocolStack.of("mistyped")));
+        assertInstanceOf(Outcome.NotExecuted.class, force(SOUND.with("mistyped", "1")));
+        assertInstanceOf(Outcome.Unknown.class, force(FAULTY));
+        cluster.network.await("advice", () -> a.stateDetail().contains("PROTOCOL --force"));
+        assertInstanceOf(Outcome.Done.class, force(SOUND));
+
+        assertContinuesWith("sequencer", "before");
+    }
+
+    /** The compiler does not notice a missing default method. */
+    @Test
+    void the_guard_passes_on_every_method() throws NoSuchMethodException {
+        for (Method method : Protocol.class.getMethods()) {
+            assertEquals(
+                    GuardedProtocol.class,
+                    GuardedProtocol.class
+                            .getMethod(method.getName(), method.getParameterTypes())
+                            .getDeclaringClass(),
+                    method.getName());
+        }
+    }
+
+    private Outcome<?> force(ProtocolStack stack) {
+        var outcome = Outcome.of(cluster.group("a").changeStack(stack, Force.IF_BLOCKED));
+        cluster.network.await("an outcome", outcome::isDone);
+        return outcome.join();
+    }
+
+    private void foundOnFaulty() {
+        cluster.settings = new GroupSettings("orders", "faulty", "test", cluster.settings.seeds(), Map.of());
+        cluster.startAll("a", "b", "c");
+        cluster.submit("a", "before");
+    }
+
+    private void awaitFailure(String node) {
+        cluster.network.await(
+                "the failure",
+                () -> !"0".equals(cluster.group(node).statistics().get("protocol.failures")));
+    }
+
+    private void assertContinuesWith(String protocol, String... entries) {
+        cluster.awaitTogether("a", "b", "c");
+        cluster.groups.forEach((name, group) -> {
+            cluster.submit(name, "after at " + name);
+            assertEquals(protocol, group.stack().protocol());
+            assertTrue(cluster.history(name).entries.containsAll(List.of(entries)), name);
+            assertFalse(group.status().has(Group.Condition.Kind.PROTOCOL_FAILED));
+        });
+    }
+
+    /** The sequencer, with exceptions. */
+    private final class Faulty implements ProtocolFactory {
+        @Override
+        public String type() {
+            return "faulty";
+        }
+
+        @Override
+        public void validate(Settings settings, View view) {}
+
+        @Override
+        public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
+            enter(self, "create");
+            Protocol sound = new Sequencer.Factory().create(settings, self, context);
+            return (Protocol) Proxy.newProxyInstance(
+                    Protocol.class.getClassLoader(), new Class<?>[] {Protocol.class}, (proxy, method, arguments) -> {
+                        enter(self, method.getName());
+                        try {
+                            return method.invoke(sound, arguments);
+                        } catch (InvocationTargetException e) {
+                            throw e.getCause();
+                        }
+                    });
+        }
+
+        private void enter(MemberId self, String method) {
+            if (fails.test(self.name(), method)) {
+                throw new IllegalStateException("planted");
+            }
+        }
+    }
+}
