@@ -24,6 +24,7 @@ import org.consort.database.LockRequest;
 import org.consort.database.Row;
 import org.consort.database.Transaction;
 import org.consort.spi.Blocking;
+import org.consort.spi.ClientScope;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -167,8 +168,11 @@ public final class LeaderElection {
         private void lead(Lease lease) throws Exception {
             CompletableFuture<Void> interrupted =
                     lease.hold().end().thenAccept(loss -> loss.ifPresent(why -> thread.interrupt()));
+            // The row counts for as long as its member lives, which may be longer than the candidate's bundle.
+            Registration resignation = table.session().group() instanceof ClientScope scope
+                    ? scope.sendAtEnd(node -> resign(node.get(Database.class), lease.handle()))
+                    : () -> {};
             try {
-
                 Transaction.Builder announcement = Transaction.builder()
                         .put(table.name(), key, TOKEN.encode(lease.fencingToken()))
                         .withLock(lease.handle());
@@ -189,13 +193,19 @@ public final class LeaderElection {
                 leaveLimit.ifPresent(
                         limit -> Blocking.awaitUninterruptibly(lease.hold().revoke(), limit.toNanos()));
                 lease.hold().release();
+                if (!table.session().hasLeft()) {
+                    resignation.close();
+                }
                 // The interrupt must not hit the next term.
                 Blocking.join(interrupted);
             }
         }
 
         private CompletableFuture<?> resign(LockHandle handle) {
-            Database database = table.database();
+            return resign(table.database(), handle);
+        }
+
+        private CompletableFuture<?> resign(Database database, LockHandle handle) {
             Transaction held = Transaction.builder()
                     .delete(table.name(), key)
                     .withLockThenUnlock(handle)

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.consort.Group;
 import org.consort.NotExecutedException;
@@ -78,6 +79,22 @@ class GroupClientTest {
         Caller.awaitLocks(group, 1);
         others.unlock();
         Caller.awaitLocks(group, 0);
+    }
+
+    @Test
+    void a_leader_that_ignores_its_interrupt_is_no_longer_reported() throws InterruptedException {
+        Group group = consort.group("a");
+        GroupClient client = new GroupClient(group, "bundle shop");
+        Semaphore end = new Semaphore(0);
+        LeaderElection.of(client.group(), "e").run(lease -> {
+            events.add("leads");
+            end.acquireUninterruptibly();
+        });
+        assertEquals("leads", Caller.next(events));
+        client.close().join();
+
+        Caller.awaitAt(group, () -> LeaderElection.of(group, "e").leader().isEmpty());
+        end.release();
     }
 
     @Test

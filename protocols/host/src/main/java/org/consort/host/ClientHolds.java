@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.MemberId;
@@ -64,6 +65,12 @@ final class ClientHolds {
         return () -> releases.remove(key);
     }
 
+    /** See {@link org.consort.spi.ClientScope#sendAtEnd}. */
+    Registration sendAtEnd(Function<Group, CompletableFuture<?>> request) {
+        MemberId holder = group.self();
+        return atEnd(() -> sendUntilAnswered(holder, () -> request.apply(group)));
+    }
+
     void end() {
         hasEnded = true;
         releases.keySet().forEach(this::release);
@@ -93,8 +100,7 @@ final class ClientHolds {
     }
 
     private void locked(Database database, LockHandle lock) {
-        MemberId holder = group.self();
-        Registration held = atEnd(() -> sendUntilAnswered(holder, () -> database.unlock(lock)));
+        Registration held = sendAtEnd(node -> database.unlock(lock));
         CompletableFuture<Void> released = new CompletableFuture<>();
         Registration watch = database.onRelease(lock, () -> released.complete(null));
         var unused = released.thenRun(held::close).thenRun(watch::close);

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.Messenger;
@@ -20,6 +21,7 @@ import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.Registration;
 import org.consort.host.runtime.Listeners;
+import org.consort.spi.ClientScope;
 import org.consort.spi.ValueFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,7 +67,7 @@ public final class GroupClient {
                         group.name(),
                         owner,
                         limit.toMillis()));
-        this.facade = (Group) wrap(group, Group.class.getClassLoader(), Group.class);
+        this.facade = (Group) wrap(group, Group.class.getClassLoader(), Group.class, ClientScope.class);
     }
 
     /** The object that the client uses in place of the group. */
@@ -158,7 +160,7 @@ public final class GroupClient {
         }
 
         @Override
-        @SuppressWarnings("unchecked") // The parameter of delayLeave.
+        @SuppressWarnings("unchecked") // The parameters of delayLeave and sendAtEnd.
         public @Nullable Object invoke(Object self, Method method, Object @Nullable [] given) throws Throwable {
             Object[] arguments = given == null ? new Object[0] : given;
             if (method.getDeclaringClass() == Object.class) {
@@ -173,6 +175,7 @@ public final class GroupClient {
                 case "status" -> status();
                 case "listen" -> listen((GroupListener) arguments[0]);
                 case "delayLeave" -> delayLeave((Consumer<Duration>) arguments[0]);
+                case "sendAtEnd" -> holds.sendAtEnd((Function<Group, CompletableFuture<?>>) arguments[0]);
                 case "get" -> model(hosted.get((Class<?>) arguments[0]));
                 case "subject" ->
                     wrap(hosted.subject((String) arguments[0]), Group.class.getClassLoader(), Messenger.class);
