@@ -95,7 +95,7 @@ public interface Database {
      * Runs a pessimistic transaction. It takes the locks, runs the body once, and then writes and unlocks in one log entry. This is atomic,
      * even if this member dies in the meantime. The body may read everything that the locks cover, and write what they cover exclusively;
      * everything else throws {@link IllegalArgumentException}. Cancelling works as with {@link #transact(TransactionContext.Body)}, and
-     * also withdraws the request for the locks. A running body keeps the locks until it returns.
+     * also withdraws the request for the locks. A running body keeps the locks until it returns, or the caller's bundle stops.
      */
     <T> CompletableFuture<T> transact(LockRequest locks, TransactionContext.Body<T> body);
 

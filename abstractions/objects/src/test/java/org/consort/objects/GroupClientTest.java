@@ -98,6 +98,25 @@ class GroupClientTest {
     }
 
     @Test
+    void a_transaction_whose_body_hangs_loses_its_lock() throws InterruptedException {
+        Group group = consort.group("a");
+        GroupClient client = new GroupClient(group, "bundle shop");
+        Database database = client.group().get(Database.class);
+        database.create("t").join();
+        Semaphore end = new Semaphore(0);
+        var unused = database.transact(LockRequest.exclusive("t", Key.of("k")), context -> {
+            events.add("runs");
+            end.acquireUninterruptibly();
+            return 1;
+        });
+        assertEquals("runs", Caller.next(events));
+        client.close().join();
+
+        Caller.awaitLocks(group, 0);
+        end.release();
+    }
+
+    @Test
     void registrations_end_and_calls_are_refused() throws InterruptedException {
         Group group = consort.group("a");
         GroupClient client = new GroupClient(group, "bundle shop");

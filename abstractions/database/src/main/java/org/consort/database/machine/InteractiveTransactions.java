@@ -37,11 +37,16 @@ final class InteractiveTransactions {
 
     /** Optimistic: checks at the commit that what was read has not changed, and starts again if it has. */
     <T> CompletableFuture<Outcome<T>> transact(TransactionContext.Body<T> body) {
-        return toldOf(end -> attempt(Optional.empty(), attempts, new Attempt<>(body, end, end)));
+        return toldOf(end -> attempt(Optional.empty(), attempts, new Attempt<>(body, end, end)), () -> {});
     }
 
-    /** Bodies run on worker threads; the reply completes on the callback thread. */
-    private <T> CompletableFuture<Outcome<T>> toldOf(Consumer<CompletableFuture<Outcome<T>>> work) {
+    /**
+     * Bodies run on worker threads; the reply completes on the callback thread.
+     *
+     * @param onAbandoned runs if the reply is completed from outside as unknown, as the host does when the caller's bundle has ended
+     */
+    private <T> CompletableFuture<Outcome<T>> toldOf(
+            Consumer<CompletableFuture<Outcome<T>>> work, Runnable onAbandoned) {
         Optional<DatabaseStateMachine> at = registry.serving();
         if (at.isEmpty()) {
             return api.notYet();
@@ -50,7 +55,11 @@ final class InteractiveTransactions {
         work.accept(end);
         CompletableFuture<Outcome<T>> told =
                 end.whenCompleteAsync((reply, never) -> {}, at.get().context()::complete);
-        var unused = told.whenComplete((reply, gaveUp) -> end.complete(cancelled()));
+        var unused = told.whenComplete((reply, gaveUp) -> {
+            if (end.complete(cancelled()) && reply instanceof Outcome.Unknown) {
+                onAbandoned.run();
+            }
+        });
         return told;
     }
 
@@ -156,16 +165,23 @@ final class InteractiveTransactions {
 
     /** Pessimistic: nobody else writes what it has locked, until its entry writes and unlocks. */
     <T> CompletableFuture<Outcome<T>> transact(LockRequest locks, TransactionContext.Body<T> body) {
-        return toldOf(end -> lock(locks, body, end));
+        CompletableFuture<Void> abandoned = new CompletableFuture<>();
+        return toldOf(end -> lock(locks, body, end, abandoned), () -> abandoned.complete(null));
     }
 
-    private <T> void lock(LockRequest locks, TransactionContext.Body<T> body, CompletableFuture<Outcome<T>> end) {
+    private <T> void lock(
+            LockRequest locks,
+            TransactionContext.Body<T> body,
+            CompletableFuture<Outcome<T>> end,
+            CompletableFuture<Void> abandoned) {
         var unused = request(locks, LockHold.Purpose.BODY, end).thenAccept(locked -> {
             if (!(locked instanceof Outcome.Done<LockHandle> done)) {
                 end.complete(locked.asFailure());
                 return;
             }
             LockHandle grant = done.value();
+            // The body may never return. If it does, it can't commit without the lock.
+            var unusedRelease = abandoned.thenRun(() -> unlock(grant));
             var unusedToo = begin().thenAccept(begun -> {
                 if (begun instanceof Outcome.Done<Begun> at) {
                     under(grant, locks, at.value(), new Attempt<>(body, end, end));
