@@ -19,6 +19,7 @@ import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
 import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
+import org.consort.database.Transaction;
 import org.consort.host.GroupClient;
 import org.consort.junit.ConsortExtension;
 import org.junit.jupiter.api.Test;
@@ -114,6 +115,28 @@ class GroupClientTest {
 
         Caller.awaitLocks(group, 0);
         end.release();
+    }
+
+    @Test
+    void the_item_of_a_cancelled_claim_returns() throws InterruptedException {
+        Group group = consort.group("a");
+        GroupClient client = new GroupClient(group, "bundle shop");
+        Database own = client.group().get(Database.class);
+        Database others = group.get(Database.class);
+        Key queue = Key.of("q");
+        own.create("t").join();
+        Transaction add = Transaction.builder().enqueue("t", queue, new byte[1]).build();
+        own.submit(add).join();
+        Transaction claim = Transaction.builder().claim("t", queue).build();
+        LockHandle lock = others.lock(LockRequest.exclusive("t", Key.of("k"))).join();
+        // In a callback, the answer can't arrive before the cancellation.
+        others.onRelease(lock, () -> events.add("cancelled " + own.submit(claim).cancel(false)));
+        others.unlock(lock).join();
+        assertEquals("cancelled true", Caller.next(events));
+        assertTrue(others.submit(claim).join().rows().get(0).isEmpty());
+        client.close().join();
+
+        Caller.awaitAt(group, () -> others.submit(claim).join().rows().get(0).isPresent());
     }
 
     @Test

@@ -106,6 +106,22 @@ final class ClientHolds {
         var unused = released.thenRun(held::close).thenRun(watch::close);
     }
 
+    /** Whether a call with these arguments may claim an item of a queue. */
+    static boolean mayClaim(Object[] arguments) {
+        return arguments.length == 1 && arguments[0] instanceof Transaction given && hasClaim(given.steps());
+    }
+
+    private static boolean hasClaim(List<TransactionStep> steps) {
+        for (TransactionStep step : steps) {
+            if (step instanceof TransactionStep.Claim
+                    || (step instanceof TransactionStep.Branch branch
+                            && (hasClaim(branch.then()) || hasClaim(branch.otherwise())))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private void findClaims(Database database, List<TransactionStep> steps, CommitResult commit) {
         for (TransactionStep step : steps) {
             if (step instanceof TransactionStep.Branch branch) {

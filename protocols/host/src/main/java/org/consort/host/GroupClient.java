@@ -203,6 +203,9 @@ public final class GroupClient {
                 var unused = future.thenAccept(value -> holds.received(target, arguments, value));
                 if (WAITING.contains(method.getName())) {
                     withdrawAtEnd(future);
+                } else if (ClientHolds.mayClaim(arguments)) {
+                    // Cancelling does not undo a claim, so it must not hide the result from the holds.
+                    return ValueFuture.of(Outcome.of(future).copy());
                 }
             }
             return result;
