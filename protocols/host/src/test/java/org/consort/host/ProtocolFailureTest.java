@@ -20,6 +20,7 @@ import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.host.epochs.GuardedProtocol;
+import org.consort.spi.MalformedException;
 import org.consort.spi.Settings;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
@@ -38,6 +39,8 @@ class ProtocolFailureTest {
 
     /** Whether a node's protocol throws in a method. */
     private BiPredicate<String, String> fails = (node, method) -> false;
+
+    private RuntimeException exception = new IllegalStateException("planted");
 
     ProtocolFailureTest() {
         cluster.protocols = List.of(new Sequencer.Factory(), new Faulty());
@@ -92,6 +95,12 @@ class ProtocolFailureTest {
                 () -> cluster.groups.values().stream()
                         .allMatch(group -> group.stack().protocol().equals("sequencer")));
         assertContinuesWith("sequencer", acknowledged.toArray(String[]::new));
+    }
+
+    @Test
+    void only_a_frame_can_be_malformed() {
+        exception = new MalformedException("planted");
+        a_group_returns_to_its_previous_protocol("burstEnd");
     }
 
     @Test
@@ -192,7 +201,7 @@ class ProtocolFailureTest {
 
         private void enter(MemberId self, String method) {
             if (fails.test(self.name(), method)) {
-                throw new IllegalStateException("planted");
+                throw exception;
             }
         }
     }

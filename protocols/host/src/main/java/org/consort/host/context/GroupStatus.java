@@ -176,6 +176,10 @@ public final class GroupStatus {
 
     /** The member is in its first view. */
     public void entered(View first, ProtocolStack on, long inEpoch, Map<String, String> ofProtocol) {
+        if (!on.protocol().equals(stack.protocol())) {
+            // This node has missed a change, so it does not know what ran before.
+            previousProtocol = Optional.empty();
+        }
         epoch = inEpoch;
         stack = on;
         view = first;

@@ -302,8 +302,10 @@ public final class Epochs {
      */
     public void resume(ResolvedStack stack, View view, long nowNanos) {
         Epoch standing = current();
-        EpochStart epochStart = ((ProtocolStandIn.Machine) standing.machine()).handOver();
         Epoch made = make(stack, standing.number, view);
+        // If this fails, the stand-in waits for another version.
+        made.create();
+        EpochStart epochStart = ((ProtocolStandIn.Machine) standing.machine()).handOver();
         current = made;
         start(made, epochStart, retired.stream().anyMatch(old -> old.epochLog != null), nowNanos);
         epochStart.pending().forEach(block -> block.slab().release());

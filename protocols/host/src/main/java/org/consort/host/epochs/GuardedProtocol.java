@@ -59,8 +59,10 @@ public final class GuardedProtocol implements Protocol {
     }
 
     private void report(Throwable e) {
-        if (!(e instanceof MalformedException)) {
-            onFailure.accept(e);
+        onFailure.accept(e);
+        if (e instanceof MalformedException) {
+            // The host would take it for a bad frame, and continue.
+            throw new IllegalStateException("a protocol may refuse input only in frame(): " + e.getMessage(), e);
         }
     }
 
@@ -111,6 +113,8 @@ public final class GuardedProtocol implements Protocol {
     public void frame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
         try {
             protocol.frame(from, slab, offset, length, nowNanos);
+        } catch (MalformedException e) {
+            throw e;
         } catch (Exception | Error e) {
             report(e);
             throw e;

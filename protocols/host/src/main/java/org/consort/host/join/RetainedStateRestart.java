@@ -45,6 +45,7 @@ final class RetainedStateRestart {
     private final GroupSearch search;
     private final TransportRedirect redirect;
     private Optional<ForceRequest> forced = Optional.empty();
+    private boolean wasRefused;
 
     RetainedStateRestart(
             MemberContext context,
@@ -63,7 +64,9 @@ final class RetainedStateRestart {
 
     /** No other node is in the group, and none has retained more of its state. */
     void restore() {
-        if (forced.isEmpty() && hasProtocolFailed() && replacement().isEmpty()) {
+        if (forced.isEmpty()
+                && hasProtocolFailed()
+                && (wasRefused || replacement().isEmpty())) {
             context.explain(
                     "no node is in the group, and this one has its newest state. Continue with this protocol or another one: consort shell \"stack set "
                             + context.name() + " PROTOCOL --force\"");
@@ -138,6 +141,7 @@ final class RetainedStateRestart {
                 .or(() -> replacement().flatMap(this::replaceProtocol));
         if (refusal.isPresent()) {
             String why = "this node can't continue with the state that it has retained: " + refusal.get();
+            wasRefused = true;
             context.explain(why);
             refuseForce(why);
             search.pause(context.now());
