@@ -138,13 +138,10 @@ final class ClientHolds {
     }
 
     private void claimed(Database database, String table, Key key, long revision) {
-        MemberId holder = group.self();
-        Registration held = atEnd(() -> sendUntilAnswered(
-                holder,
-                () -> database.submit(Transaction.builder()
-                        .ifRevision(table, key, revision)
-                        .requeue(table, key)
-                        .build())));
+        Registration held = sendAtEnd(node -> database.submit(Transaction.builder()
+                .ifRevision(table, key, revision)
+                .requeue(table, key)
+                .build()));
         forgetUnless(held, () -> {
             try {
                 return database.get(table, key)
