@@ -79,6 +79,13 @@ public interface Database {
     CompletableFuture<CommitResult> submit(Transaction transaction);
 
     /**
+     * As {@link #submit}, for a transaction that reads or deletes large ranges. It may return any amount of data, and its ranges may cover all rows of
+     * the database three times. The group applies nothing else meanwhile, which takes about a second for a million rows. The result keeps its rows in
+     * memory even if they are deleted, so submit only one such transaction at a time.
+     */
+    CompletableFuture<CommitResult> submitLarge(Transaction transaction);
+
+    /**
      * Runs an optimistic transaction, whose body can read before it decides what to write. The body reads one revision, which contains
      * everything that was acknowledged anywhere before the call. The commit checks that what the body has read has not changed. After a
      * conflict, the transaction waits up to about a minute for other transactions on the same rows, and then runs the body again. After

@@ -12,7 +12,7 @@ import org.consort.spi.Utf8;
 public final class Key implements Comparable<Key> {
 
     /** The longest key, in bytes. */
-    public static final int LIMIT = 1024;
+    public static final int LIMIT = 8192;
 
     /** The empty key, which sorts before all others. No row can have it, but a range can start with it. */
     public static final Key FIRST = new Key(new byte[0]);

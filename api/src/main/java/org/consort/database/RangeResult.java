@@ -1,6 +1,7 @@
 package org.consort.database;
 
 import java.util.List;
+import org.consort.spi.ComputedList;
 
 /**
  * What a step of a transaction found in a range.
@@ -10,8 +11,8 @@ import java.util.List;
  */
 public record RangeResult(List<Row> rows, long count) {
 
-    /** Copies the list. */
+    /** Copies the list, unless it is known to be immutable. */
     public RangeResult {
-        rows = List.copyOf(rows);
+        rows = rows instanceof ComputedList ? rows : List.copyOf(rows);
     }
 }

@@ -25,7 +25,7 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
     /** Maximum nesting of branches. */
     public static final int MAX_DEPTH = 64;
 
-    /** Maximum number of rows in all ranges that a transaction deletes, scans or compares. */
+    /** Maximum number of rows in all ranges that a transaction deletes, scans or compares. {@link Database#submitLarge} allows more. */
     public static final int MAX_RANGE_ROWS = 1 << 18;
 
     /** The number of bytes that {@link Builder#enqueue} appends to its prefix. */
@@ -78,7 +78,7 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
     /** Adds up what counts towards the limits, in both parts of each branch. */
     private static final class Size {
 
-        private static final int OTHER_STEP_BYTES = Key.LIMIT / 16;
+        private static final int OTHER_STEP_BYTES = 64;
 
         private long steps;
         private long bytes;

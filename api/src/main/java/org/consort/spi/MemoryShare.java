@@ -27,7 +27,7 @@ public enum MemoryShare {
     TRANSFER_TAIL(1),
     /** Requests of etcd clients that are in progress. */
     ETCD_REQUESTS(2),
-    /** The response to a range request of an etcd client. */
+    /** The rows of large responses that etcd clients have not read yet. */
     ETCD_RESPONSE(4),
     /** The bodies of HTTP requests. */
     HTTP_REQUESTS(2),

@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * {@code computeIfAbsent} trusts a local read that finds the key. Bulk operations are not atomic. If the codec can't decode the previous value,
  * {@code put}, {@code replace} and {@code remove} throw after they have written.
  *
- * <p>Keys and values are compared by their encoded bytes, and must not be null. A key has at most 1,023 bytes, and a value 1.5 MiB. The map is the
+ * <p>Keys and values are compared by their encoded bytes, and must not be null. A key has at most 8,191 bytes, and a value 1.5 MiB. The map is the
  * table {@code map.NAME} of the {@link Database}, whose limits apply: by default 1 GiB per map, and 1,024 tables ({@link Database#drop} frees one). The
  * {@linkplain org.consort.objects package} describes threads and errors.
  *

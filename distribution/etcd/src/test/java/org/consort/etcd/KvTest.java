@@ -131,9 +131,9 @@ class KvTest extends ThreeServers {
         assertFails(EtcdError.EMPTY_KEY, () -> a.put("", "v"));
         assertFails(EtcdError.KEY_NOT_FOUND, () -> a.put(putOf("k", "").setIgnoreValue(true)));
         assertFails(EtcdError.LEASE_NOT_FOUND, () -> a.put(putOf("k", "v").setLease(7)));
-        assertTrue(assertThrows(StatusRuntimeException.class, () -> a.put("k".repeat(1025), "v"))
+        assertTrue(assertThrows(StatusRuntimeException.class, () -> a.put("k".repeat(8193), "v"))
                 .getMessage()
-                .contains("limit of 1024"));
+                .contains("limit of 8192"));
         database().setQuota("etcd", 1).join();
         assertFails(EtcdError.NO_SPACE, () -> a.put("k", "v"));
     }

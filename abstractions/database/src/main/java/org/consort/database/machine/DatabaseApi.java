@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.consort.Delivery;
 import org.consort.Group;
@@ -106,11 +107,28 @@ final class DatabaseApi implements Database {
 
     /** @param kind of the entry */
     CompletableFuture<Outcome<CommitResult>> submit(int kind, Transaction transaction) {
-        long clockMillis = registry.serving()
+        return writeRows(RequestCodec.transaction(kind, transaction, clockMillis()), ResponseCodec::committed);
+    }
+
+    @Override
+    public CompletableFuture<CommitResult> submitLarge(Transaction transaction) {
+        AtomicReference<CommitResult> result = new AtomicReference<>();
+        long token = registry.largeCallers().add(result::set);
+        try {
+            return ValueFuture.of(writeRows(
+                            RequestCodec.largeTransaction(token, transaction, clockMillis()),
+                            outcome -> ResponseCodec.committed(outcome, result.get()))
+                    .whenComplete((outcome, failure) -> registry.largeCallers().take(token)));
+        } catch (RuntimeException invalid) {
+            registry.largeCallers().take(token);
+            throw invalid;
+        }
+    }
+
+    private long clockMillis() {
+        return registry.serving()
                 .map(machine -> machine.context().wallClockMillis())
                 .orElse(0L);
-        ByteBuffer entry = RequestCodec.transaction(kind, transaction, clockMillis);
-        return writeRows(entry, ResponseCodec::committed);
     }
 
     @Override

@@ -14,6 +14,7 @@ import org.consort.ErrorCode;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.View;
+import org.consort.database.CommitResult;
 import org.consort.database.DatabaseError;
 import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
@@ -114,6 +115,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             case RequestCodec.DELETE_ONE -> delete(entry, in);
             case RequestCodec.TRANSACTION -> transaction(entry, in, false);
             case RequestCodec.YIELDING_TRANSACTION -> transaction(entry, in, true);
+            case RequestCodec.LARGE_TRANSACTION -> largeTransaction(entry, in);
             case RequestCodec.CREATE -> create(entry, in);
             case RequestCodec.QUOTA -> quota(in);
             case RequestCodec.DROP -> drop(entry, in);
@@ -169,6 +171,24 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     }
 
     private ByteBuffer transaction(Entry entry, ByteReader in, boolean yields) {
+        TransactionExecutor.Results results = commit(entry, in, yields, RowBudget.ordinary(state.store()));
+        return entry.isLocal()
+                ? ResponseCodec.results(results, revision(entry), state.store().revision())
+                : NOTHING;
+    }
+
+    private ByteBuffer largeTransaction(Entry entry, ByteReader in) {
+        long token = in.getLong();
+        TransactionExecutor.Results results = commit(entry, in, false, RowBudget.large(state.store()));
+        if (entry.isLocal()) {
+            CommitResult result =
+                    ResponseCodec.shared(results, revision(entry), state.store().revision());
+            registry.largeCallers().take(token).ifPresent(caller -> caller.accept(result));
+        }
+        return NOTHING;
+    }
+
+    private TransactionExecutor.Results commit(Entry entry, ByteReader in, boolean yields, RowBudget budget) {
         long clockMillis = in.getLong();
         Optional<LockHold> lock = Optional.empty();
         boolean unlocks = false;
@@ -176,7 +196,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             lock = Optional.of(state.locks().held(Fields.grant(in), entry.sender()));
             unlocks = in.getFlag();
         }
-        TransactionExecutor.Results results = new TransactionExecutor(state, lock, entry).run(in, yields);
+        TransactionExecutor.Results results = new TransactionExecutor(state, lock, entry, budget).run(in, yields);
         state.store().expiring().advanceClock(clockMillis);
 
         registry.watchers().wake(this);
@@ -184,9 +204,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             release(List.of(lock.orElseThrow()), receipt(entry));
         }
         arm();
-        return entry.isLocal()
-                ? ResponseCodec.results(results, revision(entry), state.store().revision())
-                : NOTHING;
+        return results;
     }
 
     private ByteBuffer create(Entry entry, ByteReader in) {

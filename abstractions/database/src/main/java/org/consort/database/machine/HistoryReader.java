@@ -1,18 +1,19 @@
 package org.consort.database.machine;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
 import org.consort.database.Key;
 import org.consort.database.Row;
 import org.consort.database.RowEvent;
+import org.consort.spi.ComputedList;
 import org.consort.spi.model.IntervalTree;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,27 @@ final class HistoryReader {
         /** The first one after a table. */
         static Place after(String table) {
             return new Place(table + '\0', new byte[0]);
+        }
+    }
+
+    /** A version loses its link to the previous one when it leaves the history. */
+    private record Change(RowVersion version, @Nullable RowVersion previous) {
+
+        Place place() {
+            return new Place(version.versions.table.name, version.versions.key);
+        }
+    }
+
+    /** The events of one write, sorted by their places. */
+    record Events(List<Place> places, List<RowEvent> all) {
+
+        List<RowEvent> between(Place from, Place to) {
+            return SnapshotReads.listOf(all.subList(indexOf(from), indexOf(to)), event -> event);
+        }
+
+        private int indexOf(Place place) {
+            int index = Collections.binarySearch(places, place, ORDER);
+            return index < 0 ? ~index : index;
         }
     }
 
@@ -105,17 +127,21 @@ final class HistoryReader {
             return true;
         }
         Set<Watcher> touched = new LinkedHashSet<>();
-        NavigableMap<Place, RowEvent> events = new TreeMap<>(ORDER);
+        List<Change> changes = new ArrayList<>();
         for (RowVersion version = commit; version != null; version = version.sibling) {
-            Place place = new Place(version.versions.table.name, version.versions.key);
+            Change change = new Change(version, version.previous);
+            Place place = change.place();
             List<Watcher> there = watchers.find(place, place);
             if (!there.isEmpty()) {
                 touched.addAll(there);
-                events.put(place, event(version));
+                changes.add(change);
             }
         }
         // If it was compacted in the meantime, events may be missing. The next step reports that.
         if (history.lastDropped() < commit.revision) {
+            changes.sort(Comparator.comparing(Change::place, ORDER));
+            Events events = new Events(
+                    ComputedList.map(changes, Change::place), SnapshotReads.listOf(changes, HistoryReader::event));
             touched.forEach(watcher -> watcher.changed(commit.revision, events));
             position.set(commit.revision);
         }
@@ -132,10 +158,11 @@ final class HistoryReader {
         }
     }
 
-    private static RowEvent event(RowVersion version) {
+    private static RowEvent event(Change change) {
+        RowVersion version = change.version();
         Key key = Key.of(version.versions.key);
         return new RowEvent(
-                key, version.isRow() ? RowEvent.Kind.PUT : KINDS[version.kind], row(version), row(version.previous));
+                key, version.isRow() ? RowEvent.Kind.PUT : KINDS[version.kind], row(version), row(change.previous()));
     }
 
     private static Optional<Row> row(@Nullable RowVersion version) {

@@ -1,7 +1,9 @@
 package org.consort.database.machine;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.consort.Outcome;
+import org.consort.database.CommitResult;
 import org.consort.database.LockHandle;
 import org.consort.models.ModelRegistry;
 import org.consort.models.PendingCallers;
@@ -10,6 +12,7 @@ import org.consort.models.PendingCallers;
 final class LocalRegistry extends ModelRegistry<DatabaseStateMachine, DatabaseCounters> {
 
     private final PendingCallers<CompletableFuture<Outcome<LockHandle>>> callers = new PendingCallers<>();
+    private final PendingCallers<Consumer<CommitResult>> largeCallers = new PendingCallers<>();
     private final Watchers watchers = new Watchers(this);
     private final OrphanedLocks orphans = new OrphanedLocks(this);
     private final ReleaseListeners releaseListeners = new ReleaseListeners(this);
@@ -44,6 +47,11 @@ final class LocalRegistry extends ModelRegistry<DatabaseStateMachine, DatabaseCo
 
     OrphanedLocks orphans() {
         return orphans;
+    }
+
+    /** The callers of large transactions. They get their results directly, because a response would be a copy of the rows. */
+    PendingCallers<Consumer<CommitResult>> largeCallers() {
+        return largeCallers;
     }
 
     /** The callers that wait for locks. */

@@ -40,6 +40,9 @@ final class RequestCodec {
     /** New memory limits, followed by another request. */
     static final int LIMITS = 19;
 
+    /** Begins with the token of its caller. */
+    static final int LARGE_TRANSACTION = 20;
+
     /** Kinds of steps. */
     static final int IF_REVISION = 1;
 
@@ -179,7 +182,15 @@ final class RequestCodec {
     }
 
     static ByteBuffer transaction(int kind, Transaction transaction, long clockMillis) {
-        ByteWriter out = new ByteWriter(64 + 64 * transaction.steps().size()).putByte(kind);
+        return transaction(
+                new ByteWriter(64 + 64 * transaction.steps().size()).putByte(kind), transaction, clockMillis);
+    }
+
+    static ByteBuffer largeTransaction(long token, Transaction transaction, long clockMillis) {
+        return transaction(new ByteWriter(256).putByte(LARGE_TRANSACTION).putLong(token), transaction, clockMillis);
+    }
+
+    private static ByteBuffer transaction(ByteWriter out, Transaction transaction, long clockMillis) {
         out.putLong(clockMillis);
         out.putFlag(transaction.lock().isPresent());
         transaction.lock().ifPresent(grant -> Fields.putGrant(out, grant).putFlag(transaction.unlocks()));

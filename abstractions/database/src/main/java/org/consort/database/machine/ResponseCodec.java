@@ -15,6 +15,8 @@ import org.consort.database.Row;
 import org.consort.models.Responses;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
+import org.consort.spi.ComputedList;
+import org.jspecify.annotations.Nullable;
 
 /** The responses of this model, and the outcomes that users get for them; see {@link Responses}. */
 final class ResponseCodec {
@@ -62,6 +64,31 @@ final class ResponseCodec {
     /** The outcome of a transaction. */
     static Outcome<CommitResult> committed(Outcome<ByteBuffer> outcome) {
         return Responses.outcome(outcome, ERRORS, (receipt, in) -> readResults(in));
+    }
+
+    /** The outcome of a large transaction, whose response is only its revision. */
+    static Outcome<CommitResult> committed(Outcome<ByteBuffer> outcome, @Nullable CommitResult result) {
+        Outcome<Long> revision = number(outcome);
+        if (!(revision instanceof Outcome.Done<Long> done)) {
+            return revision.asFailure();
+        }
+        return result != null && result.revision() == done.value()
+                ? new Outcome.Done<>(done.receipt(), result)
+                : new Outcome.Unknown<>("the transaction was committed at revision " + done.value()
+                        + ", but its result was lost because the database's bundle was updated: read the rows again");
+    }
+
+    /** The result of a large transaction. It shares the rows with the store. */
+    static CommitResult shared(TransactionExecutor.Results results, long revision, long databaseRevision) {
+        return new CommitResult(
+                revision,
+                results.rows().stream().map(row -> row.map(SnapshotReads::row)).toList(),
+                results.branches(),
+                results.ranges().stream()
+                        .map(range ->
+                                new RangeResult(ComputedList.map(range.rows(), SnapshotReads::row), range.count()))
+                        .toList(),
+                databaseRevision);
     }
 
     /** The outcome of a request for locks that were granted at once. */

@@ -12,18 +12,42 @@ import org.jspecify.annotations.Nullable;
  */
 final class RowBudget {
 
-    /** More than the history can have, so that one pass over a table always fits. */
+    /** More than the history can have without a large transaction. */
     private static final int MOST_SKIPPED = 1 << 21;
 
+    /** A large transaction may compare, read and delete everything. */
+    private static final int PASSES = 3;
+
     private final long floor;
-    private int skipped;
+    private final long mostRows;
+    private final long mostSkipped;
+    private final long mostBytes;
+    private long skipped;
     private int steps;
-    private int rows;
+    private long rows;
     private long bytes;
 
-    /** @param floor of the history */
-    RowBudget(long floor) {
-        this.floor = floor;
+    private RowBudget(RowStore store, long mostRows, long mostSkipped, long mostBytes) {
+        this.floor = store.history().floor();
+        this.mostRows = mostRows;
+        this.mostSkipped = mostSkipped;
+        this.mostBytes = mostBytes;
+    }
+
+    static RowBudget ordinary(RowStore store) {
+        return new RowBudget(store, Transaction.MAX_RANGE_ROWS, MOST_SKIPPED, Transaction.MAX_BYTES);
+    }
+
+    /** Its result shares the values with the store, so their size costs nothing. */
+    static RowBudget large(RowStore store) {
+        long rows = store.directory().tables().stream()
+                .mapToLong(table -> table.info().rows())
+                .sum();
+        return new RowBudget(
+                store,
+                Transaction.MAX_RANGE_ROWS + PASSES * rows,
+                MOST_SKIPPED + PASSES * (store.limitBytes() / Limits.ROW_HEAP_BYTES),
+                Long.MAX_VALUE);
     }
 
     /** Counts a step or a comparison. */
@@ -50,20 +74,20 @@ final class RowBudget {
     }
 
     private void skip(@Nullable RowVersion version) {
-        if (version != null && version.revision > floor && ++skipped > MOST_SKIPPED) {
+        if (version != null && version.revision > floor && ++skipped > mostSkipped) {
             throw new DeclinedException(
                     DatabaseError.LIMIT,
-                    "the ranges of the transaction pass more than " + MOST_SKIPPED
+                    "the ranges of the transaction pass more than " + mostSkipped
                             + " deleted or overwritten rows: use fewer ranges, or compact the history");
         }
     }
 
     /** Counts a row of a range. */
     void visit() {
-        if (++rows > Transaction.MAX_RANGE_ROWS) {
+        if (++rows > mostRows) {
             throw new DeclinedException(
                     DatabaseError.LIMIT,
-                    "the ranges of the transaction have more than " + Transaction.MAX_RANGE_ROWS
+                    "the ranges of the transaction have more than " + mostRows
                             + " rows: use smaller ranges in several transactions");
         }
     }
@@ -71,10 +95,9 @@ final class RowBudget {
     /** Counts data that is returned to the caller. */
     void read(long more) {
         bytes += more;
-        if (bytes > Transaction.MAX_BYTES) {
+        if (bytes > mostBytes) {
             throw new DeclinedException(
-                    DatabaseError.LIMIT,
-                    "it reads more than " + Transaction.MAX_BYTES + " bytes: read the rest separately");
+                    DatabaseError.LIMIT, "it reads more than " + mostBytes + " bytes: read the rest separately");
         }
     }
 }

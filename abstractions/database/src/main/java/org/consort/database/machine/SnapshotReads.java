@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.consort.ConsortException;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
@@ -17,12 +18,21 @@ import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.Row;
 import org.consort.models.DeclinedException;
+import org.consort.spi.ComputedList;
 import org.jspecify.annotations.Nullable;
 
 /** Reads versions of rows, on any thread, concurrently with the thread that writes. */
 final class SnapshotReads {
 
+    private static final int MOST_CONVERTED = 1024;
+
     private SnapshotReads() {}
+
+    /** Converts versions for a reader. A long list converts them when they are read, because rows can take more memory than the store itself. */
+    static <S, T> List<T> listOf(List<S> versions, Function<S, T> convert) {
+        List<T> computed = ComputedList.map(versions, convert);
+        return computed.size() > MOST_CONVERTED ? computed : List.copyOf(computed);
+    }
 
     static Row row(RowVersion version) {
         return new Row(
@@ -139,17 +149,17 @@ final class SnapshotReads {
         @Override
         public List<Row> scan(String table, KeyRange range, int limit) {
             checkLimit(limit);
-            List<Row> rows = new ArrayList<>();
+            List<RowVersion> rows = new ArrayList<>();
             for (RowVersions versions : rows(table, range)) {
                 RowVersion row = versions.rowAt(revision());
                 if (row != null) {
-                    rows.add(row(row));
+                    rows.add(row);
                     if (rows.size() == limit) {
                         break;
                     }
                 }
             }
-            return rows;
+            return listOf(rows, SnapshotReads::row);
         }
 
         @Override

@@ -3,6 +3,7 @@ package org.consort.database.machine;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import org.consort.database.Transaction;
 import org.consort.models.DeclinedException;
 import org.consort.models.Names;
 import org.consort.spi.ByteReader;
+import org.consort.spi.ComputedList;
 import org.consort.spi.MalformedException;
 import org.consort.spi.model.Entry;
 import org.jspecify.annotations.Nullable;
@@ -31,12 +33,20 @@ final class TransactionExecutor {
     private final long at;
     private final MemberId sender;
     private final NavigableMap<RowKey, Staged> staged = new TreeMap<>();
+
+    /** The stored rows that deletions of ranges remove, sorted. None is in {@link #staged}, which would take too much time and memory for millions. */
+    private final List<RowVersion> deleted = new ArrayList<>();
+
     private final Results results = new Results(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     private final RowBudget budget;
     private int enqueued;
 
     /** Identifies a row. */
     private record RowKey(Table table, byte[] key) implements Comparable<RowKey> {
+
+        static RowKey of(RowVersion row) {
+            return new RowKey(row.versions.table, row.versions.key);
+        }
 
         @Override
         public int compareTo(RowKey other) {
@@ -70,13 +80,13 @@ final class TransactionExecutor {
     /** What the steps found; see {@link org.consort.database.CommitResult}. */
     record Results(List<Optional<RowVersion>> rows, List<Boolean> branches, List<Range> ranges) {}
 
-    TransactionExecutor(DatabaseState state, Optional<LockHold> lock, Entry entry) {
+    TransactionExecutor(DatabaseState state, Optional<LockHold> lock, Entry entry, RowBudget budget) {
         this.store = state.store();
         this.locks = state.locks();
         this.lock = lock.filter(hold -> hold.purpose.blocksWrites());
         this.at = state.revisionAt(entry.index());
         this.sender = entry.sender();
-        this.budget = new RowBudget(store.history().floor());
+        this.budget = budget;
     }
 
     /**
@@ -89,11 +99,12 @@ final class TransactionExecutor {
         steps(in, 0);
         if (yields) {
             staged.keySet().forEach(rowKey -> checkTurn(rowKey, DatabaseError.CONFLICT));
+            deleted.forEach(row -> checkTurn(RowKey.of(row), DatabaseError.CONFLICT));
         }
         checkQuotas();
         checkRoom();
         checkLeases();
-        staged.forEach(this::write);
+        writeInOrder();
         store.publish(at);
         return results;
     }
@@ -205,14 +216,41 @@ final class TransactionExecutor {
 
     private void delete(RowKey rowKey) {
         locks.checkWrite(rowKey.table(), rowKey.key(), lock);
-        staged.put(rowKey, new Staged(store.versions(rowKey.table(), rowKey.key()), null));
+        replace(rowKey, new Staged(store.versions(rowKey.table(), rowKey.key()), null));
     }
 
     private void deleteRange(Table table, ByteReader in) {
         byte[] from = Fields.key(in, 0);
         Range range = current(table, from, Fields.rangeEnd(in, from), Integer.MAX_VALUE);
-        range.rows().forEach(row -> delete(new RowKey(table, row.versions.key)));
+        List<RowVersion> more = new ArrayList<>(range.rows().size());
+        for (RowVersion row : range.rows()) {
+            if (staged.containsKey(RowKey.of(row))) {
+                delete(RowKey.of(row));
+            } else {
+                locks.checkWrite(table, row.versions.key, lock);
+                more.add(row);
+            }
+        }
+        if (!more.isEmpty()) {
+            List<RowVersion> between = deleted.subList(
+                    ~findDeleted(RowKey.of(more.get(0))), ~findDeleted(RowKey.of(more.get(more.size() - 1))));
+            between.addAll(more);
+            between.sort(RowVersion.BY_ROW);
+        }
         results.ranges().add(new Range(List.of(), range.count()));
+    }
+
+    /** The index in {@link #deleted}, or the complement of the index at which the row would be. */
+    private int findDeleted(RowKey rowKey) {
+        return deleted.isEmpty() ? -1 : Collections.binarySearch(ComputedList.map(deleted, RowKey::of), rowKey);
+    }
+
+    private void replace(RowKey rowKey, Staged write) {
+        int index = findDeleted(rowKey);
+        if (index >= 0) {
+            deleted.remove(index);
+        }
+        staged.put(rowKey, write);
     }
 
     private void add(RowKey rowKey, long delta, long least) {
@@ -250,7 +288,7 @@ final class TransactionExecutor {
         for (RowVersion free : Table.range(table.queued, prefix, end).values()) {
             budget.visit();
             RowKey rowKey = new RowKey(table, free.versions.key);
-            if (!staged.containsKey(rowKey)) {
+            if (!staged.containsKey(rowKey) && findDeleted(rowKey) < 0) {
                 stageInQueue(rowKey, RowVersion.CLAIMED, free.value);
                 get(rowKey);
                 return;
@@ -329,12 +367,13 @@ final class TransactionExecutor {
         return new Range(rows.subList(0, Math.min(limit, rows.size())), count);
     }
 
+    /** @param revision {@code Long.MAX_VALUE} for the current rows, without the ranges that previous steps have deleted */
     private Range stored(Iterable<RowVersions> range, long revision, int limit) {
         List<RowVersion> rows = new ArrayList<>();
         long count = 0;
         for (RowVersions versions : range) {
             RowVersion row = budget.rowAt(versions, revision);
-            if (row != null && count++ < limit) {
+            if (row != null && (revision < Long.MAX_VALUE || findDeleted(RowKey.of(row)) < 0) && count++ < limit) {
                 rows.add(row);
             }
         }
@@ -353,7 +392,7 @@ final class TransactionExecutor {
         }
         RowVersions stored = store.versions(table, rowKey.key());
         RowVersions versions = stored == null ? new RowVersions(table, rowKey.key()) : stored;
-        staged.put(rowKey, new Staged(stored, RowVersion.put(versions, draft)));
+        replace(rowKey, new Staged(stored, RowVersion.put(versions, draft)));
     }
 
     /** The row after the previous steps; null if it does not exist. */
@@ -363,7 +402,7 @@ final class TransactionExecutor {
             return write.row();
         }
         RowVersions versions = store.versions(rowKey.table(), rowKey.key());
-        return versions == null ? null : versions.row();
+        return versions == null || findDeleted(rowKey) >= 0 ? null : versions.row();
     }
 
     private static void checkTurn(RowKey rowKey, DatabaseError error) {
@@ -384,15 +423,25 @@ final class TransactionExecutor {
         long more = 0;
         for (Map.Entry<RowKey, Staged> write : staged.entrySet()) {
             if (table != null && table != write.getKey().table()) {
-                table.checkQuota(more);
+                checkQuota(table, more);
                 more = 0;
             }
             table = write.getKey().table();
             more += write.getValue().addedBytes();
         }
         if (table != null) {
-            table.checkQuota(more);
+            checkQuota(table, more);
         }
+    }
+
+    private void checkQuota(Table table, long stagedBytes) {
+        long more = stagedBytes;
+        for (int i = ~findDeleted(new RowKey(table, RowVersion.NO_VALUE));
+                i < deleted.size() && deleted.get(i).versions.table == table;
+                i++) {
+            more -= deleted.get(i).bytes();
+        }
+        table.checkQuota(more);
     }
 
     /** Only a transaction that writes to a single table can use that table's reserve. */
@@ -401,11 +450,16 @@ final class TransactionExecutor {
         for (Staged write : staged.values()) {
             growth += write.growthBytes();
         }
+        for (RowVersion row : deleted) {
+            growth -= row.heapBytes();
+        }
         if (growth > 0) {
             Table table = staged.firstKey().table();
             store.checkRoom(
                     growth,
-                    table.hasReserveFor(growth) && table == staged.lastKey().table());
+                    table.hasReserveFor(growth)
+                            && table == staged.lastKey().table()
+                            && deleted.stream().allMatch(row -> row.versions.table == table));
         }
     }
 
@@ -422,6 +476,23 @@ final class TransactionExecutor {
                 }
             }
         }
+    }
+
+    /** The order is that of a snapshot, so that all members have the same history. */
+    private void writeInOrder() {
+        int next = 0;
+        for (Map.Entry<RowKey, Staged> write : staged.entrySet()) {
+            next = writeDeleted(next, ~findDeleted(write.getKey()));
+            write(write.getKey(), write.getValue());
+        }
+        writeDeleted(next, deleted.size());
+    }
+
+    private int writeDeleted(int from, int to) {
+        for (int i = from; i < to; i++) {
+            store.delete(deleted.get(i).versions, at);
+        }
+        return to;
     }
 
     private void write(RowKey rowKey, Staged write) {

@@ -1,7 +1,6 @@
 package org.consort.database.machine;
 
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.Registration;
 import org.consort.database.RowEvent;
@@ -57,9 +56,9 @@ final class Watcher {
     }
 
     /** Reports a write. */
-    void changed(long revision, NavigableMap<Place, RowEvent> events) {
+    void changed(long revision, HistoryReader.Events events) {
         if (isOpen() && watch.notifiedRevision() < revision) {
-            List<RowEvent> own = List.copyOf(events.subMap(from, to).values());
+            List<RowEvent> own = events.between(from, to);
             WatchCursor.of(watch).moveTo(revision);
             call(() -> listener.changed(revision, own));
         }

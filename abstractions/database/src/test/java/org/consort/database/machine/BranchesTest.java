@@ -10,9 +10,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Random;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.consort.Outcome;
@@ -228,6 +231,69 @@ class BranchesTest {
         }
     }
 
+    @Test
+    void a_large_transaction_may_cover_all_rows_three_more_times() {
+        Transaction.Builder rows = Transaction.builder();
+        IntStream.range(0, 512).forEach(i -> rows.put(T, Key.of(i), ONE));
+        run(rows);
+        Transaction.Builder scans = Transaction.builder();
+        IntStream.range(0, Transaction.MAX_RANGE_ROWS / 512 + 3).forEach(i -> scans.scan(T, KeyRange.all(), 512));
+
+        assertEquals(
+                all().rows(),
+                cluster.settled(database.submitLarge(scans.build()))
+                        .ranges()
+                        .get(0)
+                        .rows());
+        assertEquals(
+                Optional.of(DatabaseError.LIMIT),
+                cluster.settled(Outcome.of(database.submitLarge(
+                                scans.delete(T, KeyRange.all()).build())))
+                        .rejection());
+    }
+
+    @Test
+    void deletions_of_ranges_and_other_steps_see_each_other() {
+        Random random = new Random(1);
+        TreeSet<Key> expected = new TreeSet<>();
+        for (int round = 0; round < 100; round++) {
+            Transaction.Builder steps = Transaction.builder();
+            List<Long> counts = new ArrayList<>();
+            List<Boolean> found = new ArrayList<>();
+            for (int step = 0; step < 16; step++) {
+                int number = random.nextInt(24);
+                Key key = Key.of(number);
+                steps.get(T, key);
+                found.add(expected.contains(key));
+                if (round % 2 == 0 || random.nextBoolean()) {
+                    steps.put(T, key, ONE);
+                    expected.add(key);
+                } else {
+                    Key end = Key.of(number + 1L + random.nextInt(8));
+                    steps.delete(T, KeyRange.of(key, end));
+                    counts.add((long) expected.subSet(key, end).size());
+                    expected.subSet(key, end).clear();
+                }
+            }
+            CommitResult result = run(steps);
+            assertEquals(
+                    counts, result.ranges().stream().map(RangeResult::count).toList());
+            assertEquals(found, result.rows().stream().map(Optional::isPresent).toList());
+            assertEquals(List.copyOf(expected), keys(all()));
+        }
+    }
+
+    @Test
+    void a_deleted_range_makes_room_in_the_same_transaction() {
+        run(Transaction.builder().put(T, A, ONE));
+        cluster.settled(database.setQuota(T, 1));
+
+        run(Transaction.builder().delete(T, KeyRange.all()).put(T, B, ONE));
+        assertRejected(
+                DatabaseError.QUOTA,
+                Transaction.builder().delete(T, KeyRange.from(B)).put(T, B, TWO));
+    }
+
     private void assertRejected(DatabaseError error, Transaction.Builder failing) {
         Transaction whole = Transaction.builder()
                 .put(T, A, ONE)
@@ -237,6 +303,12 @@ class BranchesTest {
                 Optional.of(error),
                 cluster.settled(Outcome.of(database.submit(whole))).rejection());
         assertEquals(Optional.empty(), database.get(T, A));
+    }
+
+    private RangeResult all() {
+        return run(Transaction.builder().scan(T, KeyRange.all(), Integer.MAX_VALUE))
+                .ranges()
+                .get(0);
     }
 
     private boolean holds(Comparison condition) {

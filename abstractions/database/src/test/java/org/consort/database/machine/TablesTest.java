@@ -114,7 +114,7 @@ class TablesTest {
                 () -> Outcome.of(a.put("t", Key.of("k"), new byte[Transaction.MAX_VALUE_BYTES + 1])));
         assertThrows(IllegalArgumentException.class, () -> Outcome.of(a.put("t", Key.FIRST, new byte[1])));
         assertThrows(IllegalArgumentException.class, () -> Outcome.of(a.put("no name", Key.of("k"), new byte[1])));
-        assertThrows(IllegalArgumentException.class, () -> Key.of(new byte[1025]));
+        assertThrows(IllegalArgumentException.class, () -> Key.of(new byte[Key.LIMIT + 1]));
         assertThrows(IllegalArgumentException.class, () -> KeyRange.of("b", "a"));
         assertThrows(IllegalArgumentException.class, () -> Outcome.of(a.create("u", 0)));
     }
