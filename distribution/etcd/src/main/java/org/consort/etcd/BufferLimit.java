@@ -85,8 +85,13 @@ final class BufferLimit {
                 + " KiB in open streams, incomplete requests or unread responses. All connections together may hold "
                 + (limit >> 20)
                 + " MiB: fix the client, or raise 'buffers.limit.mb'");
-        // Later, because a handler is allocating. Past the handlers, because gRPC would wait for the calls to end.
-        largest.channel.eventLoop().execute(() -> largest.channel.unsafe().close(largest.channel.voidPromise()));
+        close(largest.channel);
+    }
+
+    /** Closes a connection without waiting for the client. */
+    static void close(Channel channel) {
+        // Later, because a handler may be allocating. Past the handlers, because gRPC would wait for the calls to end.
+        channel.eventLoop().execute(() -> channel.unsafe().close(channel.voidPromise()));
     }
 
     private final class Allocator extends AbstractByteBufAllocator {

@@ -2,6 +2,9 @@ package org.consort.etcd;
 
 import com.google.protobuf.Message;
 import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
 import java.net.SocketAddress;
 import java.util.ArrayDeque;
@@ -9,17 +12,27 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** One call of a client, over gRPC or JSON. Event loop. */
 abstract class Call {
 
+    /** A large response is encoded in chunks of this size, plus at most one row. */
+    static final int CHUNK_BYTES = 64 << 10;
+
+    private final Channel channel;
     private final EventLoop loop;
     private final SocketAddress peer;
     private final Credentials credentials;
     private final boolean requiresLeader;
     private final List<Runnable> endListeners = new ArrayList<>();
     private final Deque<Runnable> readyListeners = new ArrayDeque<>();
+
+    /** The response that is being sent in chunks, and those that follow it. */
+    private final Deque<Response.Cursor> unsent = new ArrayDeque<>(0);
+
+    private long sentBytes;
     private boolean isWaiting;
     private boolean isEnded;
 
@@ -33,8 +46,9 @@ abstract class Call {
         default void onHalfClose() {}
     }
 
-    Call(EventLoop loop, SocketAddress peer, Credentials credentials, boolean requiresLeader) {
-        this.loop = loop;
+    Call(Channel channel, SocketAddress peer, Credentials credentials, boolean requiresLeader) {
+        this.channel = channel;
+        this.loop = channel.eventLoop();
         this.peer = peer;
         this.credentials = credentials;
         this.requiresLeader = requiresLeader;
@@ -42,13 +56,42 @@ abstract class Call {
 
     protected abstract void write(Message response);
 
+    /** Prepares for a response in chunks, and then runs the task. */
+    protected abstract void beginChunks(Response<?> response, Runnable then);
+
+    protected abstract Response.Encoder encoder(ByteBuf chunk);
+
+    /** The future completes when the socket has taken the chunk. */
+    protected abstract ChannelFuture writeChunk(ByteBuf chunk);
+
     protected abstract void finish(Status status);
 
     /** Lets the client's next request through. */
     protected abstract void requestOne();
 
+    protected abstract boolean isWritable();
+
     /** False if the client has not read enough of the previous responses. */
-    abstract boolean isReady();
+    final boolean isReady() {
+        return !isSending() && isWritable();
+    }
+
+    /** Whether a response in chunks is incomplete. */
+    final boolean isSending() {
+        return !unsent.isEmpty();
+    }
+
+    /** The size of the chunks that were sent since the last call. */
+    final long takeSentBytes() {
+        long bytes = sentBytes;
+        sentBytes = 0;
+        return bytes;
+    }
+
+    /** Closes the client's connection, with all its calls. */
+    final void disconnect() {
+        BufferLimit.close(channel);
+    }
 
     final EventLoop loop() {
         return loop;
@@ -82,9 +125,59 @@ abstract class Call {
     }
 
     final void send(Message response) {
-        if (!isEnded) {
-            write(response);
+        send(Response.of(response));
+    }
+
+    /** A response with items is sent in chunks, as fast as the client reads them. The call is not ready meanwhile. */
+    final void send(Response<?> response) {
+        if (isEnded) {
+            return;
         }
+        if (!isSending() && !response.hasItems()) {
+            write(response.head());
+            return;
+        }
+        unsent.add(new Response.Cursor(response));
+        if (unsent.size() == 1) {
+            beginChunks(response, this::sendChunk);
+        }
+    }
+
+    /** Sends the only response, and ends the call. */
+    final void respond(Response<?> response) {
+        send(response);
+        if (isSending()) {
+            whenReady(() -> close(Status.OK));
+        } else {
+            close(Status.OK);
+        }
+    }
+
+    private void sendChunk() {
+        Response.Cursor cursor = unsent.element();
+        if (cursor.isAtEnd()) {
+            unsent.remove();
+            if (isSending()) {
+                beginChunks(unsent.element().whole(), this::sendChunk);
+            } else {
+                ready();
+            }
+            return;
+        }
+        ByteBuf chunk = channel.alloc().buffer();
+        Response.Encoder encoder = encoder(chunk);
+        while (!cursor.isAtEnd() && chunk.readableBytes() < CHUNK_BYTES) {
+            cursor.advance(encoder);
+        }
+        int bytes = chunk.readableBytes();
+        var unused = writeChunk(chunk).addListener(written -> {
+            // A write fails only if the client is gone, which ends the call.
+            if (written.isSuccess()) {
+                sentBytes += bytes;
+                // Unlike execute, this lets the loop serve other connections first.
+                var unusedToo = loop.schedule(() -> run(this::sendChunk), 0, TimeUnit.NANOSECONDS);
+            }
+        });
     }
 
     final void close(Status status) {
@@ -149,6 +242,7 @@ abstract class Call {
         if (!isEnded) {
             isEnded = true;
             readyListeners.clear();
+            unsent.clear();
             endListeners.forEach(Runnable::run);
         }
     }

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.consort.Registration;
 import org.consort.database.Database;
 import org.consort.database.Key;
@@ -16,6 +17,7 @@ import org.consort.database.WatchListener;
 import org.consort.etcd.proto.Event;
 import org.consort.etcd.proto.WatchCreateRequest;
 import org.consort.etcd.proto.WatchResponse;
+import org.consort.spi.ComputedList;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +28,12 @@ final class ClientWatch {
 
     private static final int QUEUED_REVISIONS = 256;
 
+    /** Larger responses are sent in chunks. Some JSON clients expect each response in one chunk, so any single event fits. */
+    private static final int WHOLE_BYTES = 4 << 20;
+
     private final Call call;
     private final Store store;
+    private final ResponseBudget budget;
     private final long id;
     private final long line;
     private final Set<WatchCreateRequest.Filter> filters;
@@ -50,9 +56,15 @@ final class ClientWatch {
     private boolean isClosed;
 
     /** @param cancel ends the watch with a response that says why */
-    ClientWatch(Call call, Store store, WatchCreateRequest request, Consumer<WatchResponse.Builder> cancel) {
+    ClientWatch(
+            Call call,
+            Store store,
+            ResponseBudget budget,
+            WatchCreateRequest request,
+            Consumer<WatchResponse.Builder> cancel) {
         this.call = call;
         this.store = store;
+        this.budget = budget;
         this.id = request.getWatchId();
         this.line = store.view().line();
         this.filters = Set.copyOf(request.getFiltersList());
@@ -163,25 +175,42 @@ final class ClientWatch {
             return;
         }
         next = revision + 1;
-        WatchResponse.Builder response =
+        int[] passing = IntStream.range(0, events.size())
+                .filter(index -> passesFilters(events.get(index)))
+                .toArray();
+        List<Response<Event>> items =
+                ComputedList.of(passing.length, index -> Response.of(event(events.get(passing[index]), revision)));
+        WatchResponse.Builder head =
                 WatchResponse.newBuilder().setHeader(store.header(revision)).setWatchId(id());
-        long bytes = 0;
-        for (Event event : events.stream()
-                .filter(this::passesFilters)
-                .map(event -> event(event, revision))
-                .toList()) {
-            bytes += event.getSerializedSize();
-            if (options.getFragment() && bytes > Routes.REQUEST_BYTES && response.getEventsCount() > 0) {
-                call.send(response.setFragment(true).build());
-                response.clearEvents().clearFragment();
-                bytes = event.getSerializedSize();
-            }
-            response.addEvents(event);
-        }
-        if (response.getEventsCount() > 0) {
+        for (int from = 0, to; from < items.size(); from = to) {
+            to = options.getFragment() ? endOfFragment(items, from) : items.size();
+            Response<?> response = new Response<>(
+                    head.setFragment(to < items.size()).build(),
+                    WatchResponse.EVENTS_FIELD_NUMBER,
+                    items.subList(from, to));
+            call.send(from == 0 ? response.builtUpTo(WHOLE_BYTES) : response);
             isIdle = false;
-            call.send(response.build());
         }
+        if (call.isSending()) {
+            budget.hold(call, events.stream().mapToLong(ClientWatch::heapBytes).sum());
+            call.whenReady(() -> budget.release(call));
+        }
+    }
+
+    private static int endOfFragment(List<Response<Event>> items, int from) {
+        long bytes = 0;
+        for (int to = from; to < items.size(); to++) {
+            bytes += items.get(to).size();
+            if (bytes > Routes.REQUEST_BYTES && to > from) {
+                return to;
+            }
+        }
+        return items.size();
+    }
+
+    private static long heapBytes(RowEvent event) {
+        return event.row().map(Rows::heapBytes).orElse(0L)
+                + event.previous().map(Rows::heapBytes).orElse(0L);
     }
 
     /** The replica has applied the event, and so every change of the users before it. */

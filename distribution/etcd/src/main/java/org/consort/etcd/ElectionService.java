@@ -76,7 +76,7 @@ record ElectionService(Store store, LeaseService leases, Executor readers) {
                         plan -> plan.delete(DeleteRangeRequest.newBuilder()
                                 .setKey(request.getKey())
                                 .build()))
-                .thenApply(deleted -> empty(deleted.getHeader()));
+                .thenApply(deleted -> empty(deleted.head().getHeader()));
     }
 
     CompletableFuture<EmptyResponse> proclaim(Credentials client, ProclaimRequest request) {
@@ -187,7 +187,8 @@ record ElectionService(Store store, LeaseService leases, Executor readers) {
                 .addSuccess(RequestOp.newBuilder()
                         .setRequestRange(RangeRequest.newBuilder().setKey(candidate.getKey())))
                 .build();
-        return store.write(client, plan -> plan.txn(putAndGet, Integer.MAX_VALUE))
+        return store.write(
+                        client, plan -> plan.txn(putAndGet, Integer.MAX_VALUE).andThen(Response::message))
                 .thenApply(done -> done.getResponses(1).getResponseRange().getKvs(0));
     }
 
@@ -239,7 +240,7 @@ record ElectionService(Store store, LeaseService leases, Executor readers) {
                 .addCompare(condition)
                 .addSuccess(operation)
                 .build();
-        return store.write(client, plan -> plan.txn(request, Integer.MAX_VALUE));
+        return store.write(client, plan -> plan.txn(request, Integer.MAX_VALUE).andThen(Response::message));
     }
 
     private static RequestOp.Builder put(LeaderKey candidate, ByteString value) {

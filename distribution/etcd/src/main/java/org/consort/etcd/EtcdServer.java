@@ -66,7 +66,7 @@ public final class EtcdServer implements AutoCloseable {
                 // then.
                 .withChildOption(ChannelOption.SO_KEEPALIVE, null)
                 .directExecutor()
-                .fallbackHandlerRegistry(new GrpcMethods(routes, threads.loop(), port))
+                .fallbackHandlerRegistry(new GrpcMethods(routes, port))
                 // With a window that adapts, every burst of requests costs a ping and its answer.
                 .flowControlWindow(MESSAGE_BYTES)
                 .maxInboundMessageSize(MESSAGE_BYTES)
@@ -141,6 +141,7 @@ public final class EtcdServer implements AutoCloseable {
 
     private void check(Store store, Routes routes, ClusterService cluster) {
         routes.checkLeader();
+        routes.closeSlowReaders();
         cluster.announce(url);
         String warning = store.isStackChosen() ? weakness(group) : "";
         if (!warning.isEmpty() && !warning.equals(lastWarning)) {

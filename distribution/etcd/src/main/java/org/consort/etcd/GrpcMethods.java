@@ -1,9 +1,11 @@
 package org.consort.etcd;
 
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import com.google.protobuf.WireFormat;
 import io.grpc.Grpc;
 import io.grpc.HandlerRegistry;
 import io.grpc.KnownLength;
@@ -13,7 +15,9 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.protobuf.lite.ProtoLiteUtils;
-import io.netty.channel.EventLoop;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufOutputStream;
+import io.netty.channel.ChannelFuture;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,13 +42,11 @@ final class GrpcMethods extends HandlerRegistry {
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     private final Routes routes;
-    private final EventLoop loop;
     private final PortSharing port;
     private final Map<String, ServerMethodDefinition<?, ?>> byName = new HashMap<>();
 
-    GrpcMethods(Routes routes, EventLoop loop, PortSharing port) {
+    GrpcMethods(Routes routes, PortSharing port) {
         this.routes = routes;
-        this.loop = loop;
         this.port = port;
         routes.all().forEach(route -> byName.put(route.name(), define(route)));
     }
@@ -63,18 +65,21 @@ final class GrpcMethods extends HandlerRegistry {
         MethodDescriptor<byte[], Message> method = MethodDescriptor.newBuilder(
                         new BytesMarshaller(), ProtoLiteUtils.<Message>marshaller(EmptyResponse.getDefaultInstance()))
                 .setFullMethodName(route.name())
-                .setType(
-                        route.streams()
-                                ? MethodDescriptor.MethodType.BIDI_STREAMING
-                                : MethodDescriptor.MethodType.UNARY)
+                // With UNARY, gRPC would hold the headers back, and miss a response that is sent in chunks.
+                .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
                 .build();
         return ServerMethodDefinition.create(method, (call, headers) -> {
             String token =
                     Objects.requireNonNullElse(headers.get(TOKEN), Objects.toString(headers.get(AUTHORIZATION), ""));
             String commonName = port.commonName(call.getAttributes());
             Credentials credentials = new Credentials(token, commonName, Instant.now());
-            return new GrpcCall<>(call, parser, loop, credentials, "true".equals(headers.get(HAS_LEADER)))
-                    .start(routes, route, port.streams().starting());
+            return new GrpcCall<>(
+                            call,
+                            parser,
+                            port.streams().starting(),
+                            credentials,
+                            "true".equals(headers.get(HAS_LEADER)))
+                    .start(routes, route);
         });
     }
 
@@ -98,8 +103,12 @@ final class GrpcMethods extends HandlerRegistry {
 
     private static final class GrpcCall<Q extends Message> extends Call {
 
+        /** Enough for a tag and a length. */
+        private static final int PREFIX_BYTES = 16;
+
         private final ServerCall<byte[], Message> call;
         private final Parser<Q> parser;
+        private final StreamCounter.Usage usage;
 
         /** Null only if the call was refused. */
         private @Nullable AdmittedCall<Q> admitted;
@@ -110,19 +119,20 @@ final class GrpcMethods extends HandlerRegistry {
         GrpcCall(
                 ServerCall<byte[], Message> call,
                 Parser<Q> parser,
-                EventLoop loop,
+                StreamCounter.Usage usage,
                 Credentials credentials,
                 boolean requiresLeader) {
             super(
-                    loop,
+                    usage.channel(),
                     Objects.requireNonNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
                     credentials,
                     requiresLeader);
             this.call = call;
             this.parser = parser;
+            this.usage = usage;
         }
 
-        ServerCall.Listener<byte[]> start(Routes routes, Route<Q> route, StreamCounter.Usage usage) {
+        ServerCall.Listener<byte[]> start(Routes routes, Route<Q> route) {
             if (route.streams()) {
                 call.setOnReadyThreshold(SEND_BUFFER_BYTES);
             }
@@ -131,7 +141,7 @@ final class GrpcMethods extends HandlerRegistry {
                 // This may deliver a request at once, so it must wait until gRPC has the listener.
                 loop().execute(() -> run(this::requestOne));
             });
-            return new Listener(route.streams(), usage);
+            return new Listener(route.streams());
         }
 
         private AdmittedCall<Q> admitted() {
@@ -148,11 +158,53 @@ final class GrpcMethods extends HandlerRegistry {
 
         @Override
         protected void write(Message response) {
+            sendHeaders();
+            call.sendMessage(response);
+        }
+
+        @Override
+        protected void beginChunks(Response<?> response, Runnable then) {
+            if (response.size() > Integer.MAX_VALUE) {
+                throw EtcdError.own(
+                        Status.RESOURCE_EXHAUSTED,
+                        "the request was executed, but its response exceeds gRPC's limit of 2 GiB: use smaller ranges");
+            }
+            sendHeaders();
+            // The chunks must follow what gRPC has queued. It submits the task for that before the present task ends.
+            loop().execute(() -> loop().execute(() -> run(then)));
+        }
+
+        @Override
+        protected Response.Encoder encoder(ByteBuf chunk) {
+            CodedOutputStream out = CodedOutputStream.newInstance(new ByteBufOutputStream(chunk));
+            return (part, parent, isFirst) -> {
+                int needed = PREFIX_BYTES + part.head().getSerializedSize();
+                if (needed > CHUNK_BYTES) {
+                    // Otherwise the buffer would double until it fits.
+                    chunk.capacity(chunk.writerIndex() + needed);
+                }
+                if (parent.isPresent()) {
+                    out.writeTag(parent.get().field().getNumber(), WireFormat.WIRETYPE_LENGTH_DELIMITED);
+                    out.writeUInt64NoTag(part.size());
+                } else {
+                    // gRPC's prefix: not compressed, and the length.
+                    chunk.writeByte(0).writeInt((int) part.size());
+                }
+                part.head().writeTo(out);
+                out.flush();
+            };
+        }
+
+        @Override
+        protected ChannelFuture writeChunk(ByteBuf chunk) {
+            return usage.write(chunk);
+        }
+
+        private void sendHeaders() {
             if (!hasHeaders) {
                 hasHeaders = true;
                 call.sendHeaders(new Metadata());
             }
-            call.sendMessage(response);
         }
 
         @Override
@@ -166,18 +218,16 @@ final class GrpcMethods extends HandlerRegistry {
         }
 
         @Override
-        boolean isReady() {
+        protected boolean isWritable() {
             return call.isReady();
         }
 
         private final class Listener extends ServerCall.Listener<byte[]> {
 
             private final boolean streams;
-            private final StreamCounter.Usage usage;
 
-            Listener(boolean streams, StreamCounter.Usage usage) {
+            Listener(boolean streams) {
                 this.streams = streams;
-                this.usage = usage;
             }
 
             @Override

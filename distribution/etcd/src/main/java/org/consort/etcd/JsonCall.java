@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
@@ -19,6 +20,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -26,7 +28,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/** A call in JSON. The body has all requests, one object after another. A stream has one chunk for each response. Event loop. */
+/** A call in JSON. The body has all requests, one object after another. A stream has one chunk for each response, unless that is very large. Event loop. */
 final class JsonCall extends Call {
 
     private static final int MOST_REQUESTS = 4096;
@@ -44,9 +46,11 @@ final class JsonCall extends Call {
     private final Deque<Runnable> input = new ArrayDeque<>();
     private boolean streams;
     private boolean hasResponded;
+    private boolean isChunked;
+    private boolean isWithinResponse;
 
     JsonCall(Channel channel, Credentials credentials, boolean requiresLeader) {
-        super(channel.eventLoop(), channel.remoteAddress(), credentials, requiresLeader);
+        super(channel, channel.remoteAddress(), credentials, requiresLeader);
         this.channel = channel;
     }
 
@@ -88,7 +92,7 @@ final class JsonCall extends Call {
     }
 
     @Override
-    boolean isReady() {
+    protected boolean isWritable() {
         return channel.isWritable();
     }
 
@@ -106,6 +110,42 @@ final class JsonCall extends Call {
         }
     }
 
+    @Override
+    protected void beginChunks(Response<?> response, Runnable then) {
+        isWithinResponse = true;
+        then.run();
+    }
+
+    @Override
+    protected Response.Encoder encoder(ByteBuf chunk) {
+        return new Response.Encoder() {
+            @Override
+            public void begin(Response<?> part, Optional<Response<?>> parent, boolean isFirst) throws IOException {
+                append(parent.isEmpty() && streams ? "{\"result\":" : isFirst ? "" : ",");
+                String head = PRINTER.print(part.head());
+                if (part.hasItems()) {
+                    append(head.equals("{}") ? "{" : head.substring(0, head.length() - 1) + ",");
+                    append('"' + part.field().getName() + (part.field().isRepeated() ? "\":[" : "\":"));
+                } else {
+                    append(head);
+                }
+            }
+
+            @Override
+            public void end(Response<?> part, boolean isWhole) {
+                if (part.hasItems()) {
+                    append(part.field().isRepeated() ? "]}" : "}");
+                }
+                append(isWhole && streams ? "}\n" : "");
+                isWithinResponse = !isWhole;
+            }
+
+            private void append(String json) {
+                chunk.writeBytes(json.getBytes(StandardCharsets.UTF_8));
+            }
+        };
+    }
+
     /** Ends the call with a body that is no message. */
     void respond(HttpResponseStatus status, String json) {
         whole(status, json);
@@ -116,8 +156,10 @@ final class JsonCall extends Call {
     protected void finish(Status status) {
         if (!hasResponded) {
             whole(httpStatus(status), error(status).toString());
-        } else if (streams) {
-            if (!status.isOk()) {
+        } else if (isWithinResponse) {
+            disconnect();
+        } else if (isChunked) {
+            if (streams && !status.isOk()) {
                 chunk("{\"error\":" + error(status) + "}\n");
             }
             var unused = channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
@@ -157,12 +199,18 @@ final class JsonCall extends Call {
     }
 
     private void chunk(String json) {
+        var unused = writeChunk(bytes(json));
+    }
+
+    @Override
+    protected ChannelFuture writeChunk(ByteBuf chunk) {
         if (!hasResponded) {
+            isChunked = true;
             HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
             HttpUtil.setTransferEncodingChunked(response, true);
             begin(response);
         }
-        var unused = channel.writeAndFlush(new DefaultHttpContent(bytes(json)));
+        return channel.writeAndFlush(new DefaultHttpContent(chunk));
     }
 
     private void begin(HttpResponse response) {

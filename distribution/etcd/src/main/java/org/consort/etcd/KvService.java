@@ -1,40 +1,91 @@
 package org.consort.etcd;
 
+import com.google.protobuf.Message;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.consort.database.DatabaseError;
 import org.consort.etcd.proto.DeleteRangeRequest;
-import org.consort.etcd.proto.DeleteRangeResponse;
 import org.consort.etcd.proto.EmptyResponse;
 import org.consort.etcd.proto.PutRequest;
 import org.consort.etcd.proto.PutResponse;
 import org.consort.etcd.proto.RangeRequest;
-import org.consort.etcd.proto.RangeResponse;
 import org.consort.etcd.proto.RevisionRequest;
 import org.consort.etcd.proto.TxnRequest;
-import org.consort.etcd.proto.TxnResponse;
 
 /** The service {@code KV}. Every write is one log entry, which the members evaluate when they apply it. */
-record KvService(Store store, int transactionLimit, Executor readers) {
+record KvService(Store store, int transactionLimit, Executor readers, ResponseBudget budget) {
 
-    CompletableFuture<RangeResponse> range(Credentials client, RangeRequest request) {
+    /** @param heldBytes the memory of the rows that it refers to; 0 if it is small enough to be sent at once */
+    private record Prepared(Response<?> response, long heldBytes) {}
+
+    /** If the response has to wait for memory, it is dropped, and the range is read again. */
+    void range(Call call, RangeRequest request) {
         RangeQuery query = new RangeQuery(request);
         Store.Read read =
                 new Store.Read(query.range(), query.revision(), query.rowsToFetch(), !request.getSerializable());
         Executor executor = request.getRangeEnd().isEmpty() ? Runnable::run : readers;
-        return store.read(
-                client, read, executor, found -> query.response(found.range(), store.header(found.revision())));
+        CompletableFuture<Prepared> result = store.read(call.credentials(), read, executor, found -> {
+            Response<?> response = prepare(query.response(found.range(), store.header(found.revision())));
+            return new Prepared(
+                    response,
+                    response.hasItems()
+                            ? found.range().rows().stream()
+                                    .mapToLong(Rows::heapBytes)
+                                    .sum()
+                            : 0);
+        });
+        // The call must not refer to a result that is dropped.
+        AtomicReference<CompletableFuture<?>> pending = new AtomicReference<>(result);
+        call.whenEnded(() -> Optional.ofNullable(pending.get()).ifPresent(reading -> reading.cancel(false)));
+        call.await(result, prepared -> {
+            pending.set(null);
+            if (prepared.heldBytes() == 0
+                    || budget.holdOrWait(call, prepared.heldBytes(), () -> range(call, request))) {
+                call.respond(prepared.response());
+            }
+        });
+    }
+
+    /** Builds a small response, or measures a large one, so that the event loop need not. */
+    private static Response<?> prepare(Response<?> response) {
+        Response<?> built = response.builtUpTo(Call.CHUNK_BYTES);
+        var unused = built.size();
+        return built;
     }
 
     CompletableFuture<PutResponse> put(Credentials client, PutRequest request) {
         return store.write(client, plan -> plan.put(request));
     }
 
-    CompletableFuture<DeleteRangeResponse> delete(Credentials client, DeleteRangeRequest request) {
-        return store.write(client, plan -> plan.delete(request));
+    void delete(Call call, DeleteRangeRequest request) {
+        write(call, plan -> plan.delete(request));
     }
 
-    CompletableFuture<TxnResponse> txn(Credentials client, TxnRequest request) {
-        return store.write(client, plan -> plan.txn(request, transactionLimit));
+    void txn(Call call, TxnRequest request) {
+        write(call, plan -> plan.txn(request, transactionLimit));
+    }
+
+    /** If the database rejects the request as too large, nothing has changed. It then waits for the budget, and runs as a large transaction. */
+    private <M extends Message> void write(
+            Call call, Function<TxnPlan, Function<TxnPlan.Results, Response<M>>> planner) {
+        Runnable large = () -> call.await(
+                store.writeLarge(call.credentials(), plan -> planner.apply(plan).andThen(KvService::prepare), readers),
+                call::respond);
+        CompletableFuture<Optional<M>> ordinary = store.write(call.credentials(), planner)
+                .thenApply(response -> Optional.of(response.message()))
+                .exceptionallyCompose(failure -> EtcdError.isRejection(failure, DatabaseError.LIMIT)
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : CompletableFuture.failedFuture(failure));
+        call.await(ordinary, response -> {
+            if (response.isPresent()) {
+                call.respond(Response.of(response.get()));
+            } else if (budget.holdOrWait(call, ResponseBudget.UNKNOWN_BYTES, large)) {
+                large.run();
+            }
+        });
     }
 
     CompletableFuture<EmptyResponse> compact(Credentials client, RevisionRequest request) {

@@ -2,25 +2,19 @@ package org.consort.etcd;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.grpc.Status;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.consort.database.KeyRange;
 import org.consort.database.RangeResult;
 import org.consort.database.Row;
-import org.consort.etcd.proto.KeyValue;
 import org.consort.etcd.proto.RangeRequest;
 import org.consort.etcd.proto.RangeResponse;
 import org.consort.etcd.proto.ResponseHeader;
-import org.consort.spi.MemoryShare;
+import org.consort.spi.ComputedList;
 
 /** A range request: which rows to fetch, and how to filter, sort and cut them. */
 final class RangeQuery {
-
-    /** A response is in memory several times while it is sent. */
-    private static final long RESPONSE_BYTES =
-            Math.min(1 << 30, MemoryShare.ETCD_RESPONSE.of(Runtime.getRuntime().maxMemory()));
 
     private final RangeRequest request;
     private final KeyRange range;
@@ -49,28 +43,34 @@ final class RangeQuery {
         return isFiltered() || isSorted() ? Integer.MAX_VALUE : limit();
     }
 
-    RangeResponse response(RangeResult found, ResponseHeader header) {
-        RangeResponse.Builder response =
-                RangeResponse.newBuilder().setHeader(header).setCount(found.count());
-        List<Row> rows = new ArrayList<>(found.rows());
-        rows.removeIf(row -> !passesFilters(row));
+    Response<RangeResponse> response(RangeResult found, ResponseHeader header) {
+        List<Row> rows = isFiltered() || isSorted() ? select(found.rows()) : found.rows();
+        RangeResponse head = RangeResponse.newBuilder()
+                .setHeader(header)
+                .setCount(found.count())
+                .setMore(!request.getCountOnly() && (isFiltered() ? rows.size() : found.count()) > limit())
+                .build();
+        return new Response<>(
+                head,
+                RangeResponse.KVS_FIELD_NUMBER,
+                ComputedList.map(
+                        rows.subList(0, Math.min(rows.size(), limit())),
+                        row -> Response.of(
+                                request.getKeysOnly() ? Rows.withoutValue(row).build() : Rows.keyValue(row))));
+    }
+
+    /** Filters and sorts by index, because a long list computes its rows, and all of them may not fit into memory. */
+    private List<Row> select(List<Row> rows) {
+        IntStream passing = IntStream.range(0, rows.size()).filter(index -> passesFilters(rows.get(index)));
         if (isSorted()) {
-            rows.sort(request.getSortOrder() == RangeRequest.SortOrder.DESCEND ? order().reversed() : order());
+            Comparator<Row> order =
+                    request.getSortOrder() == RangeRequest.SortOrder.DESCEND ? order().reversed() : order();
+            passing = passing.boxed()
+                    .sorted(Comparator.comparing(rows::get, order))
+                    .mapToInt(index -> index);
         }
-        response.setMore(!request.getCountOnly() && (isFiltered() ? rows.size() : found.count()) > limit());
-        long bytes = 0;
-        for (Row row : rows.subList(0, Math.min(rows.size(), limit()))) {
-            KeyValue pair = request.getKeysOnly() ? Rows.withoutValue(row).build() : Rows.keyValue(row);
-            response.addKvs(pair);
-            bytes += pair.getSerializedSize();
-        }
-        if (bytes > RESPONSE_BYTES) {
-            throw EtcdError.own(
-                    Status.RESOURCE_EXHAUSTED,
-                    "the response would have " + bytes + " bytes, but this node allows " + RESPONSE_BYTES
-                            + ": set a limit, and read the range in parts");
-        }
-        return response.build();
+        int[] indexes = passing.toArray();
+        return ComputedList.of(indexes.length, index -> rows.get(indexes[index]));
     }
 
     private int limit() {

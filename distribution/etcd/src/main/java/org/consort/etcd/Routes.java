@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -58,6 +59,7 @@ final class Routes {
     private final List<Route<?>> all = new ArrayList<>();
     private final CallLimit limit;
     private final CallLimit anonymousLimit;
+    private final ResponseBudget responses;
     private int checksWithoutLeader;
 
     /** Implements a method that has one request and one response. */
@@ -74,13 +76,17 @@ final class Routes {
                 MOST_CALLS / ANONYMOUS_FRACTION,
                 bytes / ANONYMOUS_FRACTION,
                 this::refusal);
-        addKv(new KvService(store, settings.limits().operations(), threads.readers()));
+        // The chunks of responses count as buffers too.
+        this.responses = new ResponseBudget(Math.min(
+                settings.limits().bufferBytes() / 3 * 2,
+                MemoryShare.ETCD_RESPONSE.of(Runtime.getRuntime().maxMemory())));
+        addKv(new KvService(store, settings.limits().operations(), threads.readers(), responses));
         AtomicInteger watches = new AtomicInteger();
         add(
                 "etcdserverpb.Watch/Watch watch",
                 WatchRequest.getDefaultInstance(),
                 true,
-                call -> new WatchStream(call, store, settings.progressInterval(), watches));
+                call -> new WatchStream(call, store, settings.progressInterval(), watches, responses));
         LeaseService leases = new LeaseService(store);
         addLease(leases);
         addElection(new ElectionService(store, leases, threads.readers()));
@@ -106,7 +112,10 @@ final class Routes {
         CallLimit.Entry entry = (lacksPermissions ? anonymousLimit : limit).admit(call);
         ScheduledFuture<?> timer = call.loop()
                 .schedule(() -> call.run(() -> checkLongCall(route, call)), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        call.whenEnded(() -> timer.cancel(false));
+        call.whenEnded(() -> {
+            timer.cancel(false);
+            responses.release(call);
+        });
         return new AdmittedCall<>(call, store, entry, route);
     }
 
@@ -120,9 +129,9 @@ final class Routes {
         return store.localUsers().isInvalid(client) ? EtcdError.INVALID_TOKEN : EtcdError.TOO_MANY_REQUESTS;
     }
 
-    /** Only a stream, or a call that waits for a lock, may last. Its client must have logged in, if that is required. */
+    /** Only a stream, a large response, or a call that waits for a lock, may last. Its client must have logged in, if that is required. */
     private void checkLongCall(Route<?> route, Call call) {
-        EtcdError.TIMEOUT.throwIf(!route.streams() && !call.isWaiting());
+        EtcdError.TIMEOUT.throwIf(!route.streams() && !call.isWaiting() && !responses.contains(call));
         store.whenJoined(call, () -> call.await(store.authorize(call.credentials(), access -> {}), users -> {}));
     }
 
@@ -139,6 +148,11 @@ final class Routes {
         }
     }
 
+    /** Called once a second. */
+    void closeSlowReaders() {
+        responses.closeSlowReaders(store.isJoining());
+    }
+
     private Stream<Call> calls() {
         return Stream.concat(limit.calls().stream(), anonymousLimit.calls().stream());
     }
@@ -152,10 +166,10 @@ final class Routes {
     }
 
     private void addKv(KvService kv) {
-        unary("etcdserverpb.KV/Range kv/range", RangeRequest.getDefaultInstance(), kv::range);
+        single("etcdserverpb.KV/Range kv/range", RangeRequest.getDefaultInstance(), kv::range);
         unary("etcdserverpb.KV/Put kv/put", PutRequest.getDefaultInstance(), kv::put);
-        unary("etcdserverpb.KV/DeleteRange kv/deleterange", DeleteRangeRequest.getDefaultInstance(), kv::delete);
-        unary("etcdserverpb.KV/Txn kv/txn", TxnRequest.getDefaultInstance(), kv::txn);
+        single("etcdserverpb.KV/DeleteRange kv/deleterange", DeleteRangeRequest.getDefaultInstance(), kv::delete);
+        single("etcdserverpb.KV/Txn kv/txn", TxnRequest.getDefaultInstance(), kv::txn);
         unary("etcdserverpb.KV/Compact kv/compaction", RevisionRequest.getDefaultInstance(), kv::compact);
     }
 
@@ -279,14 +293,21 @@ final class Routes {
     }
 
     private <Q extends Message> void unary(String names, Q prototype, Unary<Q> method) {
-        add(names, prototype, false, call -> request -> {
-            EtcdError.REQUEST_TOO_LARGE.throwIf(request.getSerializedSize() > REQUEST_BYTES);
+        single(names, prototype, (call, request) -> {
             CompletableFuture<? extends Message> result = method.apply(call.credentials(), request);
             call.whenEnded(() -> result.cancel(false));
             call.await(result, response -> {
                 call.send(response);
                 call.close(Status.OK);
             });
+        });
+    }
+
+    /** Adds a method that has one request, and ends its call itself. */
+    private <Q extends Message> void single(String names, Q prototype, BiConsumer<Call, Q> method) {
+        add(names, prototype, false, call -> request -> {
+            EtcdError.REQUEST_TOO_LARGE.throwIf(request.getSerializedSize() > REQUEST_BYTES);
+            method.accept(call, request);
         });
     }
 

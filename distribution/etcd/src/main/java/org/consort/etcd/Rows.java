@@ -15,6 +15,8 @@ final class Rows {
 
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
+    private static final long ROW_BYTES = 172;
+
     private Rows() {}
 
     static Key key(ByteString bytes) {
@@ -24,7 +26,7 @@ final class Rows {
 
     /** The range of a request, whose key must not be empty. */
     static KeyRange range(ByteString key, ByteString end) {
-        return range(key(key), end);
+        return range(end.isEmpty() ? key(key) : bound(key), end);
     }
 
     /** Without an end, the range has one key. If the end is a zero byte, the range has no end. */
@@ -35,8 +37,24 @@ final class Rows {
         if (end.equals(ZERO)) {
             return KeyRange.from(from);
         }
-        Key to = key(end);
+        Key to = bound(end);
         return to.compareTo(from) > 0 ? KeyRange.of(from, to) : NONE;
+    }
+
+    /** A bound may be longer than any key: a client appends a zero byte to the last key to get the next page. */
+    private static Key bound(ByteString bytes) {
+        if (bytes.size() > Key.LIMIT) {
+            Key before = key(bytes.substring(0, Key.LIMIT));
+            if (!before.next().equals(before)) {
+                return before.next();
+            }
+        }
+        return key(bytes);
+    }
+
+    /** About the memory that a row takes in the database. */
+    static long heapBytes(Row row) {
+        return ROW_BYTES + row.key().length() + row.value().remaining();
     }
 
     static ByteString bytes(Key key) {

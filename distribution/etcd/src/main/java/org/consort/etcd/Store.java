@@ -18,6 +18,7 @@ import java.util.function.UnaryOperator;
 import org.consort.Group;
 import org.consort.RejectedException;
 import org.consort.View;
+import org.consort.database.CommitResult;
 import org.consort.database.Database;
 import org.consort.database.DatabaseError;
 import org.consort.database.DatabaseSnapshot;
@@ -314,17 +315,26 @@ final class Store {
     <T> CompletableFuture<T> write(Credentials credentials, Function<TxnPlan, Function<TxnPlan.Results, T>> planner) {
         TxnPlan plan = new TxnPlan(table);
         Function<TxnPlan.Results, T> response = planner.apply(plan);
-        return write(credentials, plan).thenApply(response);
+        return write(credentials, plan, database::submit).thenApply(response);
     }
 
-    private CompletableFuture<TxnPlan.Results> write(Credentials credentials, TxnPlan plan) {
+    /** The same for a plan with large ranges. It makes the response on the executor. */
+    <T> CompletableFuture<T> writeLarge(
+            Credentials credentials, Function<TxnPlan, Function<TxnPlan.Results, T>> planner, Executor executor) {
+        TxnPlan plan = new TxnPlan(table);
+        Function<TxnPlan.Results, T> response = planner.apply(plan);
+        return write(credentials, plan, database::submitLarge).thenApplyAsync(response, executor);
+    }
+
+    private CompletableFuture<TxnPlan.Results> write(
+            Credentials credentials, TxnPlan plan, Function<Transaction, CompletableFuture<CommitResult>> submit) {
         return authorize(credentials, plan::authorize)
                 .thenCompose(users -> authorizeLeases(credentials, users, plan))
-                .thenCompose(users -> withTables(() -> database.submit(ifUsersAreUnchanged(users, plan))))
+                .thenCompose(users -> withTables(() -> submit.apply(ifUsersAreUnchanged(users, plan))))
                 .thenCompose(commit -> {
                     TxnPlan.Results results = new TxnPlan.Results(header(commit.databaseRevision()), commit);
                     // This member has applied the entry, so its replica now has the changed users.
-                    return results.branches().next() ? completedFuture(results) : write(credentials, plan);
+                    return results.branches().next() ? completedFuture(results) : write(credentials, plan, submit);
                 });
     }
 

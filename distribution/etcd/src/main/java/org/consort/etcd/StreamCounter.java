@@ -2,6 +2,7 @@ package org.consort.etcd;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
@@ -59,10 +60,12 @@ final class StreamCounter {
         return Objects.requireNonNull(starting, "gRPC is not reading headers");
     }
 
-    /** The memory of one stream. */
+    /** One stream, and its memory. */
     static final class Usage {
 
         private final Channel channel;
+        private final ChannelHandlerContext context;
+        private final int id;
         private final int streamBytes;
 
         /** What the client has sent, and the call has not got yet. */
@@ -71,15 +74,30 @@ final class StreamCounter {
         /** The memory of the frames that contain it. */
         private long frameBytes;
 
-        private Usage(Channel channel, Http2Headers headers) {
+        private Usage(ChannelHandlerContext context, int id, Http2Headers headers) {
             int bytes = STREAM_BYTES;
             for (Map.Entry<CharSequence, CharSequence> header : headers) {
                 // A stream keeps some of its headers as strings, such as the token and the authority.
                 bytes += Character.BYTES * header.getValue().length();
             }
-            this.channel = channel;
+            this.channel = context.channel();
+            this.context = context;
+            this.id = id;
             this.streamBytes = bytes;
             BufferLimit.count(channel, bytes);
+        }
+
+        Channel channel() {
+            return channel;
+        }
+
+        /** Writes part of a message past gRPC, which can send only whole ones. HTTP/2's flow control still applies. */
+        ChannelFuture write(ByteBuf data) {
+            ChannelFuture written = ((Http2ConnectionHandler) context.handler())
+                    .encoder()
+                    .writeData(context, id, data, 0, false, context.newPromise());
+            channel.flush();
+            return written;
         }
 
         /** The call has got a message. Releases that message's share of the frames. */
@@ -129,7 +147,7 @@ final class StreamCounter {
                 throws Http2Exception {
             Http2Stream stream = connection.stream(streamId);
             if (stream.getProperty(key) == null) {
-                stream.setProperty(key, new Usage(context.channel(), headers));
+                stream.setProperty(key, new Usage(context, streamId, headers));
             }
             starting = stream.getProperty(key);
             try {

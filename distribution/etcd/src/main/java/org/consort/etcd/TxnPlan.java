@@ -28,6 +28,7 @@ import org.consort.etcd.proto.ResponseHeader;
 import org.consort.etcd.proto.ResponseOp;
 import org.consort.etcd.proto.TxnRequest;
 import org.consort.etcd.proto.TxnResponse;
+import org.consort.spi.ComputedList;
 
 /** Checks the operations of a request, and translates them into steps of the database. Each method returns the reverse translation. */
 final class TxnPlan {
@@ -110,7 +111,7 @@ final class TxnPlan {
         return response.build();
     }
 
-    Function<Results, DeleteRangeResponse> delete(DeleteRangeRequest request) {
+    Function<Results, Response<DeleteRangeResponse>> delete(DeleteRangeRequest request) {
         KeyRange range = Rows.range(request.getKey(), request.getRangeEnd());
         addDelete(range);
         if (request.getPrevKv()) {
@@ -119,16 +120,18 @@ final class TxnPlan {
         }
         steps.delete(table, range);
         return results -> {
-            DeleteRangeResponse.Builder response =
-                    DeleteRangeResponse.newBuilder().setHeader(results.header());
-            if (request.getPrevKv()) {
-                results.ranges().next().rows().forEach(row -> response.addPrevKvs(Rows.keyValue(row)));
-            }
-            return response.setDeleted(results.ranges().next().count()).build();
+            List<Row> previous = request.getPrevKv() ? results.ranges().next().rows() : List.of();
+            return new Response<>(
+                    DeleteRangeResponse.newBuilder()
+                            .setHeader(results.header())
+                            .setDeleted(results.ranges().next().count())
+                            .build(),
+                    DeleteRangeResponse.PREV_KVS_FIELD_NUMBER,
+                    ComputedList.map(previous, row -> Response.of(Rows.keyValue(row))));
         };
     }
 
-    private Function<Results, RangeResponse> range(RangeRequest request) {
+    private Function<Results, Response<RangeResponse>> range(RangeRequest request) {
         RangeQuery query = new RangeQuery(request);
         reads.add(query.range());
         steps.scanAt(query.revision(), table, query.range(), query.rowsToFetch());
@@ -136,7 +139,7 @@ final class TxnPlan {
     }
 
     /** @param limit for the length of each list; what a transaction uses of it is not available to nested ones */
-    Function<Results, TxnResponse> txn(TxnRequest request, int limit) {
+    Function<Results, Response<TxnResponse>> txn(TxnRequest request, int limit) {
         int left = limit
                 - Math.max(request.getCompareCount(), Math.max(request.getSuccessCount(), request.getFailureCount()));
         EtcdError.TOO_MANY_OPERATIONS.throwIf(left < 0);
@@ -154,20 +157,27 @@ final class TxnPlan {
         steps.branch(conditions, then.steps, otherwise.steps);
         return results -> {
             boolean succeeded = results.branches().next();
-            TxnResponse.Builder response =
-                    TxnResponse.newBuilder().setHeader(results.header()).setSucceeded(succeeded);
-            (succeeded ? success : failure).forEach(operation -> response.addResponses(operation.apply(results)));
-            return response.build();
+            return new Response<>(
+                    TxnResponse.newBuilder()
+                            .setHeader(results.header())
+                            .setSucceeded(succeeded)
+                            .build(),
+                    TxnResponse.RESPONSES_FIELD_NUMBER,
+                    (succeeded ? success : failure)
+                            .stream().map(operation -> operation.apply(results)).toList());
         };
     }
 
-    private Function<Results, ResponseOp.Builder> operation(RequestOp op, int limit) {
-        ResponseOp.Builder response = ResponseOp.newBuilder();
+    private Function<Results, Response<ResponseOp>> operation(RequestOp op, int limit) {
+        // A response has the same field number as its request.
+        int field = op.getRequestCase().getNumber();
+        Function<Response<?>, Response<ResponseOp>> wrap =
+                inner -> new Response<>(ResponseOp.getDefaultInstance(), field, List.of(inner));
         return switch (op.getRequestCase()) {
-            case REQUEST_RANGE -> range(op.getRequestRange()).andThen(response::setResponseRange);
-            case REQUEST_PUT -> put(op.getRequestPut()).andThen(response::setResponsePut);
-            case REQUEST_DELETE_RANGE -> delete(op.getRequestDeleteRange()).andThen(response::setResponseDeleteRange);
-            case REQUEST_TXN -> txn(op.getRequestTxn(), limit).andThen(response::setResponseTxn);
+            case REQUEST_RANGE -> range(op.getRequestRange()).andThen(wrap);
+            case REQUEST_PUT -> put(op.getRequestPut()).andThen(put -> wrap.apply(Response.of(put)));
+            case REQUEST_DELETE_RANGE -> delete(op.getRequestDeleteRange()).andThen(wrap);
+            case REQUEST_TXN -> txn(op.getRequestTxn(), limit).andThen(wrap);
             case REQUEST_NOT_SET -> throw EtcdError.KEY_NOT_FOUND.exception();
         };
     }

@@ -30,6 +30,7 @@ final class WatchStream implements Call.Handler<WatchRequest> {
 
     private final Call call;
     private final Store store;
+    private final ResponseBudget budget;
     private final AtomicInteger allWatches;
     private final Map<Long, ClientWatch> watches = new HashMap<>();
     private long nextId;
@@ -37,7 +38,8 @@ final class WatchStream implements Call.Handler<WatchRequest> {
     private boolean wantsProgress;
 
     /** @param allWatches counts the watches of the server */
-    WatchStream(Call call, Store store, Duration progressInterval, AtomicInteger allWatches) {
+    WatchStream(Call call, Store store, Duration progressInterval, AtomicInteger allWatches, ResponseBudget budget) {
+        this.budget = budget;
         this.call = call;
         this.store = store;
         this.allWatches = allWatches;
@@ -106,8 +108,8 @@ final class WatchStream implements Call.Handler<WatchRequest> {
             nextId++;
         }
         long id = request.getWatchId() == 0 ? nextId++ : request.getWatchId();
-        ClientWatch watch =
-                new ClientWatch(call, store, request.toBuilder().setWatchId(id).build(), why -> cancel(id, why));
+        ClientWatch watch = new ClientWatch(
+                call, store, budget, request.toBuilder().setWatchId(id).build(), why -> cancel(id, why));
         watches.put(id, watch);
         allWatches.incrementAndGet();
         call.send(WatchResponse.newBuilder()

@@ -1,0 +1,212 @@
+package org.consort.etcd;
+
+import java.net.SocketAddress;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Limits the rows that large responses refer to. A response shares them with the database, but keeps them in memory if they are deleted before the client
+ * has read it. Requests that don't fit wait, and their connections take turns. Event loop.
+ *
+ * <p>The budget has two halves, so that the read of one large value never waits for a huge range. A response that exceeds a half is sent alone.
+ */
+final class ResponseBudget {
+
+    /** For a response whose size is not known in advance. It exceeds every budget. */
+    static final long UNKNOWN_BYTES = 1L << 40;
+
+    /** A connection is slow if it reads less than {@link #PROGRESS_BYTES} in this time. */
+    static final int PROGRESS_SECONDS = 5;
+
+    static final int PROGRESS_BYTES = 1 << 20;
+
+    private final long halfBytes;
+    private final Half smaller = new Half();
+    private final Half larger = new Half();
+    private final ThrottledWarnings warnings = new ThrottledWarnings();
+
+    private record Waiting(long bytes, Runnable then) {}
+
+    ResponseBudget(long limitBytes) {
+        this.halfBytes = limitBytes / 2;
+    }
+
+    /**
+     * Replaces what a call holds, if there is room. Otherwise returns false, and runs the task when the call holds the memory.
+     * The caller must keep no rows meanwhile.
+     */
+    boolean holdOrWait(Call call, long bytes, Runnable then) {
+        Half half = halfFor(bytes);
+        boolean hasTurn = half.remove(call);
+        (half == smaller ? larger : smaller).release(call);
+        Connection connection = half.connectionOf(call);
+        boolean holds = hasTurn ? half.hasRoom(bytes) : half.isFreeFor(connection, bytes);
+        if (holds) {
+            half.hold(call, bytes);
+        } else {
+            connection.waiting.put(call, new Waiting(bytes, then));
+        }
+        half.admit();
+        return holds;
+    }
+
+    /** Counts a response that is in memory anyway. */
+    void hold(Call call, long bytes) {
+        release(call);
+        halfFor(bytes).hold(call, bytes);
+    }
+
+    /** Frees the memory of a call, or its place in the queue. */
+    void release(Call call) {
+        smaller.release(call);
+        larger.release(call);
+    }
+
+    /** Whether the call holds memory, or waits for it. */
+    boolean contains(Call call) {
+        return smaller.contains(call) || larger.contains(call);
+    }
+
+    /**
+     * Closes slow connections if their memory is needed. Called once a second.
+     *
+     * @param isJoining whether the node may be receiving another state. A response keeps the old table in memory
+     */
+    void closeSlowReaders(boolean isJoining) {
+        smaller.closeSlowReaders(isJoining);
+        larger.closeSlowReaders(isJoining);
+    }
+
+    private Half halfFor(long bytes) {
+        return bytes <= halfBytes / 4 ? smaller : larger;
+    }
+
+    /** The calls of one connection in one half. */
+    private final class Connection {
+
+        private final Map<Call, Long> holders = new HashMap<>();
+        private final Map<Call, Waiting> waiting = new LinkedHashMap<>();
+        private long heldBytes;
+        private long readBytes;
+        private int slowSeconds;
+
+        /** A connection leaves room for others. */
+        boolean mayAdd(long bytes) {
+            return holders.isEmpty() || heldBytes + bytes <= halfBytes / 2;
+        }
+
+        boolean wantsTurn() {
+            return !waiting.isEmpty()
+                    && mayAdd(waiting.values().iterator().next().bytes());
+        }
+
+        void countSecond() {
+            holders.keySet().forEach(call -> readBytes += call.takeSentBytes());
+            slowSeconds++;
+            if (readBytes >= PROGRESS_BYTES || holders.keySet().stream().noneMatch(Call::isSending)) {
+                readBytes = 0;
+                slowSeconds = 0;
+            }
+        }
+    }
+
+    private final class Half {
+
+        /** In the order of their turns. */
+        private final Map<SocketAddress, Connection> connections = new LinkedHashMap<>();
+
+        private long heldBytes;
+
+        Connection connectionOf(Call call) {
+            return connections.computeIfAbsent(call.peer(), peer -> new Connection());
+        }
+
+        boolean contains(Call call) {
+            Connection connection = connections.get(call.peer());
+            return connection != null && (connection.holders.containsKey(call) || connection.waiting.containsKey(call));
+        }
+
+        boolean hasRoom(long bytes) {
+            return heldBytes == 0 || heldBytes + bytes <= halfBytes;
+        }
+
+        boolean isFreeFor(Connection connection, long bytes) {
+            return hasRoom(bytes)
+                    && connection.waiting.isEmpty()
+                    && connection.mayAdd(bytes)
+                    && connections.values().stream().noneMatch(Connection::wantsTurn);
+        }
+
+        void hold(Call call, long bytes) {
+            Connection connection = connectionOf(call);
+            connection.holders.put(call, bytes);
+            connection.heldBytes += bytes;
+            heldBytes += bytes;
+            connections.remove(call.peer());
+            connections.put(call.peer(), connection);
+        }
+
+        boolean remove(Call call) {
+            if (!contains(call)) {
+                return false;
+            }
+            Connection connection = connectionOf(call);
+            long bytes = connection.holders.getOrDefault(call, 0L);
+            connection.holders.remove(call);
+            connection.waiting.remove(call);
+            connection.readBytes += call.takeSentBytes();
+            connection.heldBytes -= bytes;
+            heldBytes -= bytes;
+            if (connection.holders.isEmpty() && connection.waiting.isEmpty()) {
+                connections.remove(call.peer());
+            }
+            return true;
+        }
+
+        void release(Call call) {
+            if (remove(call)) {
+                admit();
+            }
+        }
+
+        void admit() {
+            while (true) {
+                Connection next = connections.values().stream()
+                        .filter(Connection::wantsTurn)
+                        .findFirst()
+                        .orElse(null);
+                if (next == null) {
+                    return;
+                }
+                Call call = next.waiting.keySet().iterator().next();
+                Waiting request = next.waiting.values().iterator().next();
+                if (!hasRoom(request.bytes())) {
+                    return;
+                }
+                next.waiting.remove(call);
+                hold(call, request.bytes());
+                call.loop().execute(() -> call.run(request.then()));
+            }
+        }
+
+        void closeSlowReaders(boolean isJoining) {
+            boolean isNeeded = isJoining
+                    || heldBytes > halfBytes
+                    || connections.values().stream().anyMatch(each -> !each.waiting.isEmpty());
+            for (Connection connection : List.copyOf(connections.values())) {
+                connection.countSecond();
+                if (isNeeded && connection.slowSeconds > PROGRESS_SECONDS) {
+                    Call call = connection.holders.keySet().iterator().next();
+                    warnings.warn(
+                            "closing the connection of {}, which has read less than {} KiB of its large responses in {} s, because their memory is needed: fix the client, or let it read ranges in parts",
+                            call.peer(),
+                            PROGRESS_BYTES >> 10,
+                            PROGRESS_SECONDS);
+                    call.disconnect();
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,147 @@
+package org.consort.etcd;
+
+import static org.consort.etcd.TestClient.bytes;
+import static org.consort.etcd.TestClient.rangeOf;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonParser;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.consort.database.Key;
+import org.consort.database.Transaction;
+import org.consort.etcd.proto.DeleteRangeRequest;
+import org.consort.etcd.proto.Event;
+import org.consort.etcd.proto.KeyValue;
+import org.consort.etcd.proto.RangeRequest;
+import org.consort.etcd.proto.RangeResponse;
+import org.consort.etcd.proto.RequestOp;
+import org.consort.etcd.proto.TxnRequest;
+import org.consort.etcd.proto.TxnResponse;
+import org.consort.etcd.proto.WatchCreateRequest;
+import org.consort.etcd.proto.WatchRequest;
+import org.consort.etcd.proto.WatchResponse;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What the store has accepted, one request can read and delete. The data exceeds the server's buffers, and an ordinary transaction. */
+@Tag("full")
+class LargeResponseTest extends ThreeServers {
+
+    private static final int KEYS = 1200;
+    private static final TxnRequest.Builder DELETE_ALL = TxnRequest.newBuilder()
+            .addSuccess(RequestOp.newBuilder().setRequestPut(TestClient.putOf("once", "v")))
+            .addSuccess(RequestOp.newBuilder()
+                    .setRequestDeleteRange(DeleteRangeRequest.newBuilder()
+                            .setKey(bytes("k"))
+                            .setRangeEnd(bytes("l"))
+                            .setPrevKv(true)));
+
+    @Test
+    void concurrent_ranges_take_turns_and_a_watch_sees_the_deletion() throws IOException {
+        try (TestClient client = new TestClient(filledServer())) {
+            List<KeyValue> all = client.range(rangeOf("k", "l")).getKvsList();
+            assertEquals(KEYS, all.size());
+            assertEquals(client.range(rangeOf("k999", "")).getKvs(0), all.get(KEYS - 1));
+            Stream.generate(() -> CompletableFuture.supplyAsync(
+                            () -> client.range(rangeOf("k", "l").setSortOrder(RangeRequest.SortOrder.DESCEND)),
+                            task -> new Thread(task).start()))
+                    .limit(4)
+                    .toList()
+                    .forEach(range -> assertEquals(all.get(0), range.join().getKvs(KEYS - 1)));
+
+            TxnResponse deleted = client.txn(DELETE_ALL);
+            assertTrue(
+                    all.equals(deleted.getResponses(1).getResponseDeleteRange().getPrevKvsList()));
+            assertEquals(1, client.range(rangeOf("once", "")).getKvs(0).getVersion());
+            assertEquals(0, b.range(rangeOf("k", "l")).getCount());
+
+            long later = client.put("k", "later");
+            var watch = client.watchStream().send(watchFrom(deleted.getHeader().getRevision()));
+            assertTrue(watch.next().getCreated());
+            assertTrue(all.equals(
+                    watch.next().getEventsList().stream().map(Event::getPrevKv).toList()));
+            assertEquals(later, watch.next().getEvents(0).getKv().getModRevision());
+        }
+    }
+
+    @Test
+    void json_clients_get_the_same() throws Exception {
+        EtcdServer server = filledServer();
+        List<KeyValue> all = a.range(rangeOf("k", "l")).getKvsList();
+        RangeResponse.Builder range = RangeResponse.newBuilder();
+        TxnResponse.Builder deleted = TxnResponse.newBuilder();
+        WatchResponse.Builder watched = WatchResponse.newBuilder();
+
+        JsonFormat.parser().merge(post(server, "kv/range", rangeOf("k", "l")).next(), range);
+        JsonFormat.parser().merge(post(server, "kv/txn", DELETE_ALL).next(), deleted);
+        Iterator<String> lines =
+                post(server, "watch", watchFrom(deleted.getHeader().getRevision()));
+        lines.next();
+        JsonFormat.parser()
+                .merge(
+                        JsonParser.parseString(lines.next())
+                                .getAsJsonObject()
+                                .get("result")
+                                .toString(),
+                        watched);
+
+        assertTrue(all.equals(range.getKvsList()));
+        assertTrue(all.equals(deleted.getResponses(1).getResponseDeleteRange().getPrevKvsList()));
+        assertEquals(KEYS, watched.getEventsCount());
+    }
+
+    @Test
+    void a_page_can_begin_after_the_longest_key() {
+        String longest = "k".repeat(8192);
+        a.put(longest, "v");
+        a.put("l", "v");
+
+        assertEquals(List.of(longest), b.keys(rangeOf("a", longest + "\0")));
+        assertEquals(List.of("l"), b.keys(rangeOf(longest + "\0", "z")));
+    }
+
+    private EtcdServer filledServer() throws IOException {
+        a.put("creates the table", "");
+        for (int first = 0; first < KEYS; first += 100) {
+            Transaction.Builder puts = Transaction.builder();
+            for (int i = first; i < first + 100; i++) {
+                puts.put(
+                        "etcd",
+                        Key.of("k" + i),
+                        bytes("%4d".formatted(i).repeat(1024)).toByteArray());
+            }
+            database().submit(puts.build()).join();
+        }
+        return start(consort.group("a"), Map.of("buffers.limit.mb", "4"));
+    }
+
+    private static WatchRequest.Builder watchFrom(long revision) {
+        return WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder()
+                        .setKey(bytes("k"))
+                        .setRangeEnd(bytes("l"))
+                        .setPrevKv(true)
+                        .setStartRevision(revision));
+    }
+
+    private static Iterator<String> post(EtcdServer server, String path, Message.Builder body) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(server.url() + "/v3/" + path))
+                .POST(HttpRequest.BodyPublishers.ofString(JsonFormat.printer().print(body)))
+                .build();
+        return HttpClient.newHttpClient()
+                .send(request, HttpResponse.BodyHandlers.ofLines())
+                .body()
+                .iterator();
+    }
+}
