@@ -113,6 +113,14 @@ final class ClusterService {
         return !voters.isEmpty() && !voters.contains(VoterId.of(member));
     }
 
+    /** Whether this node is a learner. */
+    static boolean isLearner(Store store) {
+        return store.view()
+                .member(store.group().self().name())
+                .filter(self -> isLearner(self, store.group().status().voters()))
+                .isPresent();
+    }
+
     CompletableFuture<StatusResponse> status() {
         return completedFuture(store.group().status()).thenApply(status -> {
             ResponseHeader header = store.header();
@@ -122,6 +130,7 @@ final class ClusterService {
             StatusResponse.Builder response = StatusResponse.newBuilder()
                     .setHeader(header)
                     .setVersion(VERSION)
+                    .setIsLearner(isLearner(store))
                     .setDbSize(bytes)
                     .setDbSizeInUse(bytes)
                     .setRaftTerm(header.getRaftTerm())

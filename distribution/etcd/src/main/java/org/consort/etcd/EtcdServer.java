@@ -51,6 +51,10 @@ public final class EtcdServer implements AutoCloseable {
     private EtcdServer(Store store, EtcdSettings settings, Threads threads) throws IOException {
         this.group = store.group();
         this.threads = threads;
+        settings.tls().ifPresent(files -> {
+            var unused = threads.loop()
+                    .scheduleWithFixedDelay(() -> files.reload(threads.readers()), 1, 1, TimeUnit.SECONDS);
+        });
         ClusterService cluster = new ClusterService(store, settings.isRestricted(), threads.readers());
         Routes routes = new Routes(store, settings, cluster, threads);
         PortSharing port = new PortSharing(

@@ -1,32 +1,14 @@
 package org.consort.etcd;
 
-import io.netty.handler.ssl.ApplicationProtocolConfig;
-import io.netty.handler.ssl.ApplicationProtocolNames;
-import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyException;
-import java.security.KeyFactory;
-import java.security.PublicKey;
-import java.security.Signature;
-import java.security.cert.CertificateFactory;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.consort.spi.PrivateFile;
 import org.consort.spi.Settings;
 
 /**
@@ -42,16 +24,13 @@ record EtcdSettings(
         Optional<String> advertise,
         Optional<Path> credentials,
         boolean isRestricted,
-        Optional<SslContext> tls,
+        Optional<TlsFiles> tls,
         Limits limits,
         Duration progressInterval) {
 
     static final String PID = "org.consort.etcd";
 
     private static final Pattern URL = Pattern.compile("https?://([^\\s/,:\\[]+|\\[[^\\s/,]+])(?::([1-9]\\d{0,4}))?");
-
-    /** By the type of the key. */
-    private static final Map<String, String> SIGNATURES = Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA");
 
     private static final List<String> KNOWN = List.of(
             "table",
@@ -138,52 +117,12 @@ record EtcdSettings(
                 + (host.contains(":") ? "[" + host + "]" : host) + ":" + port);
     }
 
-    private static Optional<SslContext> tls(
-            Optional<Path> certificate, Optional<Path> key, Optional<Path> authorities) {
+    private static Optional<TlsFiles> tls(Optional<Path> certificate, Optional<Path> key, Optional<Path> authorities) {
         if (certificate.isEmpty() && key.isEmpty() && authorities.isEmpty()) {
             return Optional.empty();
         }
         refuseIf(certificate.isEmpty() || key.isEmpty(), "TLS needs both 'tls.certificate' and 'tls.key'");
-        String pem = PrivateFile.read(key.orElseThrow());
-        refuseIf(
-                !pem.contains("BEGIN PRIVATE KEY"),
-                "'tls.key' must be an unencrypted key in PKCS #8. 'openssl pkcs8 -topk8 -nocrypt -in FILE' converts one");
-        try {
-            byte[] chain = Files.readAllBytes(certificate.orElseThrow());
-            SslContextBuilder builder = SslContextBuilder.forServer(
-                    new ByteArrayInputStream(chain), new ByteArrayInputStream(pem.getBytes(StandardCharsets.US_ASCII)));
-            checkPair(chain, pem);
-            authorities.ifPresent(file -> builder.trustManager(file.toFile()).clientAuth(ClientAuth.REQUIRE));
-            // gRPC offers only HTTP/2. A client that offers both, such as curl, wants JSON.
-            return Optional.of(builder.applicationProtocolConfig(new ApplicationProtocolConfig(
-                            ApplicationProtocolConfig.Protocol.ALPN,
-                            ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
-                            ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
-                            ApplicationProtocolNames.HTTP_1_1,
-                            ApplicationProtocolNames.HTTP_2))
-                    .build());
-        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-            throw new IllegalArgumentException(PID + ": the TLS files can't be used: " + e, e);
-        }
-    }
-
-    /** With the key of another certificate, the port would open, but every handshake would fail. */
-    private static void checkPair(byte[] chain, String pem) throws GeneralSecurityException {
-        PublicKey certified = CertificateFactory.getInstance("X.509")
-                .generateCertificate(new ByteArrayInputStream(chain))
-                .getPublicKey();
-        String type = certified.getAlgorithm();
-        if (!SIGNATURES.containsKey(type)) {
-            return;
-        }
-        byte[] key = Base64.getMimeDecoder().decode(pem.replaceFirst("(?s).*?BEGIN PRIVATE KEY-*([^-]*).*", "$1"));
-        Signature signature = Signature.getInstance(SIGNATURES.get(type));
-        signature.initSign(KeyFactory.getInstance(type).generatePrivate(new PKCS8EncodedKeySpec(key)));
-        byte[] signed = signature.sign();
-        signature.initVerify(certified);
-        if (!signature.verify(signed)) {
-            throw new KeyException("'tls.key' is not the key of the first certificate in 'tls.certificate'");
-        }
+        return Optional.of(new TlsFiles(certificate.orElseThrow(), key.orElseThrow(), authorities));
     }
 
     private static void refuseIf(boolean condition, String why) {

@@ -44,6 +44,7 @@ final class JsonCall extends Call {
 
     private final Channel channel;
     private final Deque<Runnable> input = new ArrayDeque<>();
+    private String contentType = "application/json";
     private boolean streams;
     private boolean hasResponded;
     private boolean isChunked;
@@ -148,7 +149,13 @@ final class JsonCall extends Call {
 
     /** Ends the call with a body that is no message. */
     void respond(HttpResponseStatus status, String json) {
-        whole(status, json);
+        respond(status, contentType, json);
+    }
+
+    /** The same in another format than JSON. */
+    void respond(HttpResponseStatus status, String type, String body) {
+        contentType = type;
+        whole(status, body);
         close(Status.OK);
     }
 
@@ -215,7 +222,7 @@ final class JsonCall extends Call {
 
     private void begin(HttpResponse response) {
         hasResponded = true;
-        response.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/json");
+        response.headers().set(HttpHeaderNames.CONTENT_TYPE, contentType);
         var unused = channel.writeAndFlush(response);
     }
 

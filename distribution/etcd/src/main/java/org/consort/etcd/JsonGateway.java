@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves the routes as JSON on one HTTP/1.1 connection, in the format of etcd's gateway. Also serves the version and the health. Event loop. */
+/** Serves the routes as JSON on one HTTP/1.1 connection, in the format of etcd's gateway. Also serves the version, probes and metrics. Event loop. */
 final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     /** The largest request, in base64. */
@@ -90,10 +90,24 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
                             .formatted(ClusterService.VERSION, ClusterService.CLUSTER_VERSION));
         } else if (path.equals("/health")) {
             call.await(
-                    isHealthy(request),
+                    isHealthy(hasParameter(request, "serializable", "true")),
                     isHealthy -> call.respond(
                             isHealthy ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
                             "{\"health\":\"" + isHealthy + "\"}"));
+        } else if (path.equals("/livez")) {
+            probe(call, isHealthy(true), "this node has left its group");
+        } else if (path.equals("/readyz")) {
+            probe(
+                    call,
+                    store.isJoining()
+                            ? CompletableFuture.completedFuture(false)
+                            : isHealthy(hasParameter(request, "exclude", "linearizable_read")),
+                    "this node is joining, or can't reach a majority");
+        } else if (path.equals("/metrics")) {
+            call.respond(
+                    HttpResponseStatus.OK,
+                    MetricsPage.CONTENT_TYPE,
+                    routes.metrics().text(call.credentials()));
         } else if (request.method().equals(HttpMethod.POST)) {
             call.start(routes, route(path), request.content().toString(StandardCharsets.UTF_8));
         } else {
@@ -102,12 +116,25 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
         }
     }
 
-    /** A liveness probe asks for a serializable check, so that a node is not restarted because others are down. */
-    private CompletableFuture<Boolean> isHealthy(FullHttpRequest request) {
-        if (new QueryStringDecoder(request.uri())
+    private static void probe(JsonCall call, CompletableFuture<Boolean> check, String otherwise) {
+        call.await(
+                check,
+                passes -> call.respond(
+                        passes ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
+                        "text/plain; charset=utf-8",
+                        passes ? "ok\n" : otherwise + ": see 'consort status'\n"));
+    }
+
+    private static boolean hasParameter(FullHttpRequest request, String name, String value) {
+        return new QueryStringDecoder(request.uri())
                 .parameters()
-                .getOrDefault("serializable", List.of())
-                .contains("true")) {
+                .getOrDefault(name, List.of())
+                .contains(value);
+    }
+
+    /** A liveness probe asks for a serializable check, so that a node is not restarted because others are down. */
+    private CompletableFuture<Boolean> isHealthy(boolean isSerializable) {
+        if (isSerializable) {
             return CompletableFuture.completedFuture(!store.hasLeft());
         }
         return Outcome.of(store.group().readPoint()).thenApply(read -> read.isDone() && !store.awaitsFirstMajority());
@@ -122,7 +149,7 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
                 .orElseThrow(
                         () -> EtcdError.own(
                                 Status.NOT_FOUND,
-                                "no such path. This port serves etcd's v3 API, /version and /health; metrics are on the node's HTTP port"));
+                                "no such path. This port serves etcd's v3 API, /version, /health, /livez, /readyz and /metrics"));
     }
 
     private boolean isBusy() {

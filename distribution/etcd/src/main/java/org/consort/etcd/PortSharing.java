@@ -13,7 +13,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.SocketAddress;
@@ -45,7 +44,7 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
 
     private static final long FIRST_BYTES_SECONDS = 10;
 
-    private final Optional<SslContext> tls;
+    private final Optional<TlsFiles> tls;
     private final int limit;
     private final BufferLimit buffers;
     private final StreamCounter streams = new StreamCounter();
@@ -59,7 +58,7 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
      * @param json adds the handlers for HTTP/1.1 to a connection
      */
     PortSharing(
-            Optional<SslContext> tls,
+            Optional<TlsFiles> tls,
             EtcdSettings.Limits limits,
             Predicate<SocketAddress> hasPermissions,
             Consumer<Channel> json) {

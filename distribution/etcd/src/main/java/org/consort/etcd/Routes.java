@@ -56,6 +56,7 @@ final class Routes {
     private static final EmptyRequest EMPTY = EmptyRequest.getDefaultInstance();
 
     private final Store store;
+    private final MetricsPage metrics;
     private final List<Route<?>> all = new ArrayList<>();
     private final CallLimit limit;
     private final CallLimit anonymousLimit;
@@ -67,6 +68,7 @@ final class Routes {
 
     Routes(Store store, EtcdSettings settings, ClusterService cluster, Threads threads) {
         this.store = store;
+        this.metrics = new MetricsPage(store, settings.tls());
         long bytes = Math.min(
                 settings.limits().bufferBytes(),
                 MemoryShare.ETCD_REQUESTS.of(Runtime.getRuntime().maxMemory()));
@@ -94,6 +96,10 @@ final class Routes {
         AuthService auth = new AuthService(store, threads.hasher());
         addAuth(auth);
         addRoles(auth);
+    }
+
+    MetricsPage metrics() {
+        return metrics;
     }
 
     List<Route<?>> all() {

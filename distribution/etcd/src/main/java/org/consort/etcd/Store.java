@@ -206,6 +206,13 @@ final class Store {
         return tokenFile.isPresent() && access.isRoot() && access.user().isEmpty();
     }
 
+    /** Checks that the client has a token of Consort's token file, with any role, if there is such a file. */
+    void checkTokenOfFile(Credentials credentials) {
+        EtcdError.INVALID_TOKEN.throwIf(tokenFile
+                .filter(file -> file.client(credentials.token()).isEmpty())
+                .isPresent());
+    }
+
     /** Reads the users linearizably. */
     CompletableFuture<Users> currentUsers() {
         return withTables(() -> database.read(AUTH, authKey)).thenApply(this::users);

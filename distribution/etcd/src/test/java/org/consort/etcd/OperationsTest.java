@@ -1,0 +1,122 @@
+package org.consort.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.Map;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import org.consort.Group;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Probes, metrics, and the renewal of certificates. */
+@Tag("full")
+class OperationsTest extends ThreeServers {
+
+    private static final String TOKEN = "t".repeat(32);
+
+    @TempDir
+    private Path folder;
+
+    private HttpClient http = HttpClient.newHttpClient();
+
+    @Test
+    void only_metrics_need_a_token_and_only_readiness_needs_other_nodes() throws Exception {
+        a.put("k", "v");
+        assertTrue(get(servers.get(0), "/metrics", "").body().contains("\netcd_debugging_mvcc_keys_total 1\n"));
+        Path tokens = writePrivate(folder.resolve("tokens"), "prometheus:read = " + TOKEN);
+        EtcdServer server = start(consort.group("a"), Map.of("credentials", tokens.toString()));
+
+        assertEquals("ok\n", get(server, "/readyz", "").body());
+        assertEquals(401, get(server, "/metrics", "").statusCode());
+        assertTrue(get(server, "/metrics", TOKEN).body().contains("\netcd_server_has_leader 1\n"));
+
+        consort.cut("a");
+        consort.awaitState("a", Group.State.BLOCKED);
+        assertEquals(200, get(server, "/livez", "").statusCode());
+        assertEquals(200, get(server, "/readyz?exclude=linearizable_read", "").statusCode());
+        assertEquals(503, get(server, "/readyz", "").statusCode());
+        assertTrue(get(server, "/metrics", TOKEN).body().contains("\netcd_server_has_leader 0\n"));
+    }
+
+    @Test
+    void a_renewed_certificate_is_used_and_a_bad_one_is_not() throws Exception {
+        X509Bundle authority = new CertificateBuilder()
+                .subject("CN=ca")
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned();
+        CertificateBuilder builder = new CertificateBuilder().addSanIpAddress("127.0.0.1");
+        X509Bundle first = builder.subject("CN=first").buildIssuedBy(authority);
+        X509Bundle second = builder.subject("CN=second").buildIssuedBy(authority);
+        mount(first, first);
+        EtcdServer server = start(
+                consort.group("a"),
+                Map.of("tls.certificate", folder + "/data/certificate", "tls.key", folder + "/data/key"));
+        assertEquals("CN=first", connect(server, authority));
+
+        mount(second, first);
+        awaitMetric(server, "consort_etcd_tls_reload_failed 1");
+        assertEquals("CN=first", connect(server, authority));
+
+        mount(second, second);
+        awaitMetric(server, "consort_etcd_tls_reload_failed 0");
+        assertEquals("CN=second", connect(server, authority));
+    }
+
+    /** Swaps a symbolic link, as Kubernetes does. */
+    private void mount(X509Bundle certificate, X509Bundle key) throws IOException {
+        Path version = Files.createTempDirectory(folder, "version");
+        Files.writeString(version.resolve("certificate"), certificate.getCertificatePEM());
+        writePrivate(version.resolve("key"), key.getPrivateKeyPEM());
+        Files.move(
+                Files.createSymbolicLink(folder.resolve("next"), version),
+                folder.resolve("data"),
+                StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Opens a new connection, and returns the subject of the server's certificate. */
+    private String connect(EtcdServer server, X509Bundle authority) throws Exception {
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(null, new TrustManager[] {authority.toTrustManager()}, null);
+        http = HttpClient.newBuilder().sslContext(tls).build();
+        return get(server, "/livez", "")
+                .sslSession()
+                .orElseThrow()
+                .getPeerPrincipal()
+                .getName();
+    }
+
+    private void awaitMetric(EtcdServer server, String line) throws Exception {
+        Instant deadline = Instant.now().plusSeconds(30);
+        while (get(server, "/metrics", "").body().lines().noneMatch(line::equals)) {
+            assertTrue(Instant.now().isBefore(deadline), line);
+        }
+    }
+
+    private static Path writePrivate(Path file, String text) throws IOException {
+        return Files.setPosixFilePermissions(
+                Files.writeString(file, text), PosixFilePermissions.fromString("rw-------"));
+    }
+
+    private HttpResponse<String> get(EtcdServer server, String path, String token) throws Exception {
+        return http.send(
+                HttpRequest.newBuilder(URI.create(server.url() + path))
+                        .header("Authorization", "Bearer " + token)
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+}
