@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.FileLostException;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +21,8 @@ public final class SegmentWriter {
     private final long limitBytes;
     private final AtomicLong lastEpochLog;
 
-    /** The segments of this generation that have stable batches. A compaction may delete those of earlier generations at any time. */
-    private final List<String> stableFiles = new ArrayList<>();
+    /** The segments that have stable batches, since the last snapshot that {@link #check} was told of. */
+    private final List<LogFileName> stableFiles = new ArrayList<>();
 
     private Disk.@Nullable Appender appender;
     private String file = "";
@@ -87,7 +88,7 @@ public final class SegmentWriter {
         }
         open().force();
         if (!holdsStable) {
-            stableFiles.add(file);
+            stableFiles.add(new LogFileName(epochLog, generation, segment));
         }
         holdsStable = true;
         bytes += length;
@@ -110,7 +111,7 @@ public final class SegmentWriter {
     }
 
     /**
-     * Checks that the files of this generation are still there.
+     * Checks that the files that a restart would read are still there.
      *
      * @param snapshotGeneration of the last snapshot that is on disk
      * @throws FileLostException if one is not
@@ -120,17 +121,21 @@ public final class SegmentWriter {
         if (open != null) {
             open.check();
         }
-        for (String name : stableFiles) {
+        stableFiles.removeIf(name -> name.generation() < snapshotGeneration);
+        for (LogFileName name : stableFiles) {
             checkExists(name);
         }
-        if (snapshotGeneration == generation && !stableFiles.isEmpty()) {
-            checkExists(new LogFileName(epochLog, generation, 0).text());
+        if (snapshotGeneration > 0 && !stableFiles.isEmpty()) {
+            checkExists(new LogFileName(epochLog, snapshotGeneration, 0));
         }
     }
 
-    private void checkExists(String name) throws FileLostException {
-        if (disk.isMissing(name)) {
-            throw new FileLostException(name + " in " + disk.where());
+    /** A compaction may delete the file at any time, but it saves a later snapshot first. */
+    private void checkExists(LogFileName name) throws FileLostException {
+        if (disk.isMissing(name.text())
+                && LongStream.rangeClosed(name.generation() + 1, generation)
+                        .allMatch(later -> disk.isMissing(new LogFileName(epochLog, later, 0).text()))) {
+            throw new FileLostException(name.text() + " in " + disk.where());
         }
     }
 
@@ -170,9 +175,6 @@ public final class SegmentWriter {
         } catch (IOException | RuntimeException | Error e) {
             abandon();
             throw e;
-        }
-        if (generation != next) {
-            stableFiles.clear();
         }
         generation = next;
     }

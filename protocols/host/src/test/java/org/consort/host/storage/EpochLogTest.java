@@ -173,6 +173,40 @@ class EpochLogTest implements EpochLog.Owner {
         assertEquals(List.of(5L, 6L), confirmed.get(confirmed.size() - 1));
     }
 
+    @ParameterizedTest
+    @CsvSource({"000001-000001-000001.log", "000001-000001.snapshot"})
+    void the_old_files_are_checked_until_a_compaction_has_saved_its_snapshot(String file) throws IOException {
+        sync(1);
+        publishSnapshot();
+        log.roll();
+        sync(2);
+        runStorageThread();
+        Files.delete(folder.resolve(file));
+
+        log.tick(0);
+        sync(3);
+        runStorageThread();
+
+        assertFalse(confirmed.stream().anyMatch(records -> records.contains(3L)));
+        assertEquals(List.of(log.error()), reports);
+    }
+
+    @Test
+    void a_check_that_a_compaction_overtakes_reports_no_loss() throws IOException {
+        sync(1);
+        publishSnapshot();
+        log.roll();
+        sync(2);
+        runStorageThread();
+        log.tick(0);
+        Runnable check = storageTasks.remove();
+
+        publishSnapshot();
+        check.run();
+
+        assertEquals(List.of(), reports);
+    }
+
     @Test
     void a_retry_notices_a_segment_that_was_deleted_while_the_disk_failed() throws IOException {
         sync(1);
