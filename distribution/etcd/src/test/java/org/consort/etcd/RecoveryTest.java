@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.Map;
 import org.consort.Group;
+import org.consort.database.Database;
 import org.consort.etcd.proto.PutResponse;
 import org.consort.etcd.proto.WatchCreateRequest;
 import org.consort.etcd.proto.WatchRequest;
@@ -51,6 +52,8 @@ class RecoveryTest {
 
     @Test
     void a_watch_waits_until_its_node_has_joined() throws IOException {
+        // A write waits until all three have their votes.
+        consort.group("a").get(Database.class).create("etcd").join();
         consort.kill("c");
         consort.awaitView("a", "b");
         consort.pause("a");
