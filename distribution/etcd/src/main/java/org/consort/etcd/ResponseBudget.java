@@ -22,10 +22,16 @@ final class ResponseBudget {
 
     static final int PROGRESS_BYTES = 1 << 20;
 
+    /** How often the database's history may be replaced while a connection holds more than twice the budget. */
+    static final int MOST_HISTORIES = 2;
+
     private final long halfBytes;
     private final Half smaller = new Half();
     private final Half larger = new Half();
     private final ThrottledWarnings warnings = new ThrottledWarnings();
+
+    /** The history has been replaced when it begins after this revision. */
+    private long historyMark;
 
     private record Waiting(long bytes, Runnable then) {}
 
@@ -79,6 +85,22 @@ final class ResponseBudget {
         larger.closeSlowReaders(isJoining);
     }
 
+    /**
+     * Closes connections whose huge responses the writes have overtaken. Otherwise the heap could have to hold two full stores. The history measures the
+     * writes, because its size is limited. Called once a second.
+     */
+    void closeOvertakenReaders(long oldestRevision, long revision) {
+        if (oldestRevision <= historyMark) {
+            return;
+        }
+        historyMark = revision;
+        for (Connection connection : List.copyOf(larger.connections.values())) {
+            if (connection.heldBytes > 4 * halfBytes && ++connection.histories > MOST_HISTORIES) {
+                connection.close("is still reading a huge response whose rows may have been replaced");
+            }
+        }
+    }
+
     private Half halfFor(long bytes) {
         return bytes <= halfBytes / 4 ? smaller : larger;
     }
@@ -91,6 +113,16 @@ final class ResponseBudget {
         private long heldBytes;
         private long readBytes;
         private int slowSeconds;
+        private int histories;
+
+        void close(String why) {
+            Call call = holders.keySet().iterator().next();
+            warnings.warn(
+                    "closing the connection of {}, which {}, because the memory is needed: fix the client, or let it read ranges in parts",
+                    call.peer(),
+                    why);
+            call.disconnect();
+        }
 
         /** A connection leaves room for others. */
         boolean mayAdd(long bytes) {
@@ -158,6 +190,9 @@ final class ResponseBudget {
             connection.waiting.remove(call);
             connection.readBytes += call.takeSentBytes();
             connection.heldBytes -= bytes;
+            if (connection.holders.isEmpty()) {
+                connection.histories = 0;
+            }
             heldBytes -= bytes;
             if (connection.holders.isEmpty() && connection.waiting.isEmpty()) {
                 connections.remove(call.peer());
@@ -198,13 +233,8 @@ final class ResponseBudget {
             for (Connection connection : List.copyOf(connections.values())) {
                 connection.countSecond();
                 if (isNeeded && connection.slowSeconds > PROGRESS_SECONDS) {
-                    Call call = connection.holders.keySet().iterator().next();
-                    warnings.warn(
-                            "closing the connection of {}, which has read less than {} KiB of its large responses in {} s, because their memory is needed: fix the client, or let it read ranges in parts",
-                            call.peer(),
-                            PROGRESS_BYTES >> 10,
-                            PROGRESS_SECONDS);
-                    call.disconnect();
+                    connection.close("has read less than " + (PROGRESS_BYTES >> 10) + " KiB of its large responses in "
+                            + PROGRESS_SECONDS + " s");
                 }
             }
         }

@@ -156,6 +156,8 @@ final class Routes {
 
     /** Called once a second. */
     void closeSlowReaders() {
+        responses.closeOvertakenReaders(
+                store.database().oldestRevision(), store.database().revision());
         responses.closeSlowReaders(store.isJoining());
     }
 
