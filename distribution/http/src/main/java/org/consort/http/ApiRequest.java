@@ -20,6 +20,7 @@ import org.consort.VersionLevel;
 import org.consort.VoterId;
 import org.consort.feature.FeatureReader;
 import org.consort.spi.Role;
+import org.jspecify.annotations.Nullable;
 
 /** A request, as the handlers of routes see it. Its body has arrived, unless the route is an upload. Used by one thread at a time. */
 final class ApiRequest {
@@ -31,6 +32,9 @@ final class ApiRequest {
     private final ServerContext serverContext;
     private final long deadlineNanos;
     private final Query query;
+
+    /** Kept, because the node may lose the group during the request. Looking it up again would then report that nothing was executed. */
+    private @Nullable Group group;
 
     /**
      * What all requests share.
@@ -104,7 +108,10 @@ final class ApiRequest {
 
     /** The group that the path names. */
     Group group() {
-        return serverContext.groups().named(variable("group"));
+        if (group == null) {
+            group = serverContext.groups().named(variable("group"));
+        }
+        return group;
     }
 
     /** The value of a part in braces of the route's path. */
@@ -214,21 +221,20 @@ final class ApiRequest {
     /** Waits for a result, at most for this time. */
     <T> Optional<T> await(CompletableFuture<T> future, Duration longest) throws InterruptedException {
         try {
-            return Optional.of(future.get(Math.max(0, longest.toNanos()), TimeUnit.NANOSECONDS));
-        } catch (TimeoutException e) {
-            return Optional.empty();
+            return Optional.of(serverContext.exchanges().within(future, longest).get());
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof TimeoutException) {
+                return Optional.empty();
+            }
             throw new IllegalStateException("a group request failed unexpectedly: " + e.getCause(), e);
         }
     }
 
     /** The same result, or {@link Refusals#late} if it does not come as long as the request may take. No thread waits for it. */
     <T> CompletableFuture<T> inTime(CompletableFuture<T> future) {
-        return future.copy()
-                .orTimeout(timeout().toNanos(), TimeUnit.NANOSECONDS)
-                .exceptionally(failure -> {
-                    throw failure instanceof TimeoutException ? Refusals.late(this) : Problem.of(failure);
-                });
+        return serverContext.exchanges().within(future, timeout()).exceptionally(failure -> {
+            throw failure instanceof TimeoutException ? Refusals.late(this) : Problem.of(failure);
+        });
     }
 
     /**

@@ -3,12 +3,19 @@ package org.consort.http;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.consort.spi.MemoryShare;
 
 /** All requests that the server is processing. Limits the memory for their bodies, and lets them end before the server stops. Thread-safe. */
 final class Exchanges {
+
+    private static final long FLUSH_MILLIS = 500;
 
     /** Has a permit for each byte that the bodies of requests may take together. */
     final Semaphore requestMemory = memory(MemoryShare.HTTP_REQUESTS);
@@ -17,7 +24,9 @@ final class Exchanges {
     final Semaphore responseMemory = memory(MemoryShare.HTTP_RESPONSES);
 
     private final Semaphore idle = new Semaphore(Integer.MAX_VALUE);
+    private final Set<CompletableFuture<?>> waits = ConcurrentHashMap.newKeySet();
     private volatile boolean stopping;
+    private volatile boolean isOverdue;
 
     private static Semaphore memory(MemoryShare share) {
         return new Semaphore(
@@ -46,9 +55,32 @@ final class Exchanges {
         return stopping;
     }
 
-    /** Accepts no more requests, and waits until all have ended. Returns false if some have not by then. */
+    /** A copy of a future, which fails with a {@link TimeoutException} after this time, or just before the server stops. */
+    <T> CompletableFuture<T> within(CompletableFuture<T> future, Duration time) {
+        CompletableFuture<T> wait = future.copy().orTimeout(time.toNanos(), TimeUnit.NANOSECONDS);
+        waits.add(wait);
+        var unused = wait.whenComplete((result, failure) -> waits.remove(wait));
+        if (isOverdue) {
+            wait.completeExceptionally(new TimeoutException());
+        }
+        return wait;
+    }
+
+    /**
+     * Accepts no more requests, and waits until all have ended. Those that still wait for their group then time out, because many clients and proxies
+     * repeat a request whose connection closes without a response. Returns false if some requests are left.
+     */
     boolean stop(long timeoutMillis) {
         stopping = true;
+        if (awaitIdle(timeoutMillis)) {
+            return true;
+        }
+        isOverdue = true;
+        waits.forEach(wait -> wait.completeExceptionally(new TimeoutException()));
+        return awaitIdle(FLUSH_MILLIS);
+    }
+
+    private boolean awaitIdle(long timeoutMillis) {
         try {
             return idle.tryAcquire(Integer.MAX_VALUE, timeoutMillis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {

@@ -1,0 +1,66 @@
+package org.consort.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import jakarta.servlet.http.HttpServletRequest;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.consort.junit.ConsortExtension;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The response to a write that is still in flight when the server or the group goes away. */
+class StoppingTest {
+
+    @RegisterExtension
+    static final ConsortExtension CONSORT = ConsortExtension.withMembers(1);
+
+    private final GroupTracker groups = new GroupTracker();
+    private final Exchanges exchanges = new Exchanges();
+
+    @AfterEach
+    void close() {
+        groups.pulses().close();
+    }
+
+    @Test
+    void a_server_that_stops_reports_an_unknown_outcome_first() {
+        exchanges.begin();
+        CompletableFuture<Integer> status = request()
+                .inTime(new CompletableFuture<>())
+                .handle((result, failure) -> {
+                    exchanges.end();
+                    return Problem.of(failure).response().status();
+                });
+
+        exchanges.stop(0);
+
+        assertEquals(Problem.UNKNOWN, status.getNow(0));
+    }
+
+    @Test
+    void the_outcome_stays_unknown_when_the_node_loses_the_group() {
+        ApiRequest request = request();
+        groups.remove(request.group());
+
+        assertEquals(Problem.UNKNOWN, Refusals.late(request).response().status());
+    }
+
+    private ApiRequest request() {
+        groups.add(CONSORT.group("a"));
+        HttpSettings.Bounds bounds = HttpSettings.of(Map.of()).bounds();
+        Object request = Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {HttpServletRequest.class},
+                (self, method, arguments) -> null);
+        return new ApiRequest(
+                (HttpServletRequest) request,
+                new Routes(new EventStreams(bounds)).find("POST", "/v1/groups/test/messages"),
+                new byte[0],
+                new ApiRequest.ServerContext(
+                        groups, new SchedulerTracker(), List.of(), bounds, new AuditLog(), exchanges));
+    }
+}
