@@ -19,7 +19,7 @@ final class AdmittedCall<Q extends Message> implements Call.Handler<Q> {
     private final Route<Q> route;
     private final Call.Handler<Q> handler;
 
-    /** Has the request that waits for the check of its permissions. The check may outlast the call, but the request must not. */
+    /** Has the request that waits for the node to join, or for the check of its permissions. The check may outlast the call, but the request must not. */
     private @Nullable Runnable deferred;
 
     private boolean isHalfClosed;
@@ -40,12 +40,17 @@ final class AdmittedCall<Q extends Message> implements Call.Handler<Q> {
     void parse(int bytes, Runnable parser) {
         // The limit counts one request of each call, but a stream of renewals accepts many at a time.
         EtcdError.TOO_MANY_REQUESTS.throwIf(deferred != null);
-        if (isCheap(bytes) || hasPermissions()) {
+        // The handler of a stream waits by itself.
+        if ((route.streams() || !store.isJoining()) && (isCheap(bytes) || hasPermissions())) {
             parser.run();
             return;
         }
         entry.hold(bytes, 0);
         deferred = parser;
+        store.whenJoined(call, isCheap(bytes) ? this::parseDeferred : this::authorizeDeferred);
+    }
+
+    private void authorizeDeferred() {
         call.await(store.currentUsers(), users -> {
             users.access(call.credentials()).checkAny();
             parseDeferred();

@@ -111,7 +111,7 @@ abstract class Call {
         return requiresLeader;
     }
 
-    /** Exempts the call from the timeout of requests, because it waits for other clients. */
+    /** Exempts the call from the timeout of requests, because it is a stream, or waits for other clients. */
     final void beginWaiting() {
         isWaiting = true;
     }

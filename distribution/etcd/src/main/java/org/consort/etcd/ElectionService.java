@@ -123,7 +123,6 @@ record ElectionService(Store store, LeaseService leases, Executor readers) {
     }
 
     private void acquire(Call call, AcquireRequest request, BiFunction<ResponseHeader, LeaderKey, Message> response) {
-        call.beginWaiting();
         Credentials client = call.credentials();
         CompletableFuture<Long> lease = request.getLease() != 0
                 ? completedFuture(request.getLease())

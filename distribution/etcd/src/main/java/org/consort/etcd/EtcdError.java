@@ -12,7 +12,12 @@ import org.consort.database.DatabaseError;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The errors of etcd. Clients recognize them by their exact code and text. */
+/**
+ * The errors of etcd. Clients recognize them by their exact code and text.
+ *
+ * <p>A write that may have been executed gets {@link #TIMEOUT} or {@link #CONNECTION_LOST}. Never use the codes CANCELLED and DEADLINE_EXCEEDED: etcd's
+ * client repeats any request after them.
+ */
 enum EtcdError {
     EMPTY_KEY(Status.INVALID_ARGUMENT, "key is not provided"),
     KEY_NOT_FOUND(Status.INVALID_ARGUMENT, "key not found"),
@@ -89,6 +94,11 @@ enum EtcdError {
         return unwrap(thrown) instanceof RejectedException rejected && rejected.errorCode() == error;
     }
 
+    /** Whether the group has not executed a request for this reason. */
+    static boolean isRefusal(Throwable thrown, Outcome.Reason reason) {
+        return unwrap(thrown) instanceof NotExecutedException refused && refused.reason() == reason;
+    }
+
     /** What a client is told about a failure. */
     static Status statusOf(Throwable thrown) {
         Throwable cause = unwrap(thrown);
@@ -114,7 +124,8 @@ enum EtcdError {
         return switch (reason) {
             case BUSY -> TOO_MANY_REQUESTS;
             case TOO_LARGE -> REQUEST_TOO_LARGE;
-            default -> NO_LEADER;
+            // Not "no leader": what was refused may be a read that follows the call's write.
+            default -> TIMEOUT;
         };
     }
 

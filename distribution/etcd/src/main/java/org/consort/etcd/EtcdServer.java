@@ -11,9 +11,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.Group;
 import org.consort.GroupSettings;
+import org.consort.NotExecutedException;
 import org.consort.ProtocolStack;
+import org.consort.Registration;
 import org.consort.View;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,9 +44,19 @@ public final class EtcdServer implements AutoCloseable {
     /** One connection can't take all calls of the server. */
     private static final int CALLS_PER_CONNECTION = Routes.MOST_CALLS / 4;
 
+    /** Together with {@link #FLUSH_MILLIS}, this is less than the default of {@code leave.grace.ms}. */
+    private static final long DRAIN_MILLIS = 4_000;
+
+    private static final long FLUSH_MILLIS = 500;
+
     private final Group group;
+    private final Routes routes;
+    private final PortSharing port;
+    private final AtomicBoolean isClosing = new AtomicBoolean();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final Threads threads;
     private final Server server;
+    private final int portNumber;
     private final String url;
     private String lastWarning = "";
     private int secondsWithoutMajority;
@@ -56,11 +69,12 @@ public final class EtcdServer implements AutoCloseable {
                     .scheduleWithFixedDelay(() -> files.reload(threads.readers()), 1, 1, TimeUnit.SECONDS);
         });
         ClusterService cluster = new ClusterService(store, settings.isRestricted(), threads.readers());
-        Routes routes = new Routes(store, settings, cluster, threads);
-        PortSharing port = new PortSharing(
+        this.routes = new Routes(store, settings, cluster, threads);
+        this.port = new PortSharing(
                 settings.tls(),
                 settings.limits(),
                 routes::hasPermittedCall,
+                store::isJoining,
                 channel -> JsonGateway.install(channel, routes, store));
         this.server = NettyServerBuilder.forAddress(settings.address())
                 .channelFactory(port::newServerChannel)
@@ -83,13 +97,16 @@ public final class EtcdServer implements AutoCloseable {
                 .keepAliveTime(1, TimeUnit.MINUTES)
                 .build()
                 .start();
-        this.url = settings.url(server.getPort());
-        var unused = threads.loop().scheduleWithFixedDelay(() -> check(store, routes, cluster), 0, 1, TimeUnit.SECONDS);
+        this.portNumber = server.getPort();
+        this.url = settings.url(portNumber);
+        var unused = threads.loop().scheduleWithFixedDelay(() -> check(store, cluster), 0, 1, TimeUnit.SECONDS);
         LOG.info("group={} serves table '{}' to etcd clients at {}", group.name(), settings.table(), url);
+        closeBeforeLeaving();
     }
 
     /**
-     * Opens the port. The group need not have joined yet; until then, clients get etcd's error {@code no leader}.
+     * Opens the port. The group need not have joined yet; until then, gRPC connections and requests wait. The server
+     * {@linkplain #close closes} when the node leaves the group.
      *
      * @param settings such as {@code host} (127.0.0.1), {@code port} (2379; 0 for any) and {@code table} ({@code etcd})
      * @throws IllegalArgumentException if a setting is unknown or invalid, or if the group has no database
@@ -128,22 +145,58 @@ public final class EtcdServer implements AutoCloseable {
 
     /** The port that this server listens on. */
     public int port() {
-        return server.getPort();
+        return portNumber;
     }
 
-    /** Closes the port and all connections, and waits up to a few seconds for that. The node stays in its group. */
+    /**
+     * Closes the port, and sends the clients to other nodes. Streams end at once, and other requests get four seconds to finish. Returns when all
+     * connections are closed. The node stays in its group.
+     */
     @Override
     public void close() {
+        beginClosing();
+        closed.join();
+    }
+
+    private void closeBeforeLeaving() {
         try {
-            server.shutdownNow().awaitTermination(5, TimeUnit.SECONDS);
+            Registration delay = group.delayLeave(limit -> beginClosing());
+            var unused = closed.thenRun(delay::close);
+        } catch (NotExecutedException isLeaving) {
+            beginClosing();
+        }
+    }
+
+    private void beginClosing() {
+        if (!isClosing.getAndSet(true)) {
+            LOG.info("group={} closes its etcd port {}", group.name(), url);
+            new Thread(this::drain, "consort-etcd-close").start();
+        }
+    }
+
+    /** gRPC's shutdownNow would end the calls with CANCELLED. etcd's client then repeats a write, and gives up a watch. */
+    private void drain() {
+        try {
+            // This sends GOAWAY, so the clients don't resume their streams here.
+            server.shutdown();
+            threads.loop().execute(routes::drain);
+            if (!port.awaitClosed(DRAIN_MILLIS)) {
+                threads.loop().execute(routes::timeOutAll);
+                port.awaitClosed(FLUSH_MILLIS);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
             threads.stop();
+            closed.complete(null);
         }
     }
 
-    private void check(Store store, Routes routes, ClusterService cluster) {
+    private void check(Store store, ClusterService cluster) {
+        if (store.hasLeft()) {
+            beginClosing();
+            return;
+        }
         routes.checkLeader();
         routes.closeSlowReaders();
         cluster.announce(url);

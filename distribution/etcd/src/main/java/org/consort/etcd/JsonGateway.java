@@ -1,17 +1,22 @@
 package org.consort.etcd;
 
 import io.grpc.Status;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
@@ -51,13 +56,15 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
         channel.config()
                 .setWriteBufferWaterMark(
                         new WriteBufferWaterMark(GrpcMethods.SEND_BUFFER_BYTES / 2, GrpcMethods.SEND_BUFFER_BYTES));
+        JsonGateway gateway = new JsonGateway(routes, store);
         channel.pipeline()
                 .addLast(
                         new IdleStateHandler(0, 0, IDLE_SECONDS),
                         new HttpServerCodec(),
                         new HttpServerKeepAliveHandler(),
                         new HttpObjectAggregator(BODY_BYTES),
-                        new JsonGateway(routes, store));
+                        gateway,
+                        gateway.new GracefulClose());
     }
 
     @Override
@@ -181,5 +188,33 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         LOG.debug("closing the connection of {}", context.channel().remoteAddress(), cause);
         var unused = context.close();
+    }
+
+    /** Lets the current call respond before the server closes the connection. It is the last handler, so the others can still close at once. */
+    private final class GracefulClose extends ChannelOutboundHandlerAdapter {
+
+        private boolean isClosing;
+
+        @Override
+        public void close(ChannelHandlerContext context, ChannelPromise promise) {
+            isClosing = true;
+            Runnable flushAndClose = () -> {
+                var unused = context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> context.close(promise));
+            };
+            if (current == null) {
+                flushAndClose.run();
+            } else {
+                // A call writes its status after it has ended.
+                current.whenEnded(() -> context.executor().execute(flushAndClose));
+            }
+        }
+
+        @Override
+        public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+            if (isClosing && message instanceof HttpResponse response) {
+                HttpUtil.setKeepAlive(response, false);
+            }
+            var unused = context.write(message, promise);
+        }
     }
 }

@@ -127,7 +127,12 @@ record LeaseService(Store store) {
                             () -> call.close(EtcdError.TIMEOUT.status()),
                             Routes.TIMEOUT.toMillis(),
                             TimeUnit.MILLISECONDS);
-            call.await(leases.renew(call.credentials(), request.getID()), response -> {
+            long id = request.getID();
+            leases.store().whenJoined(call, () -> renew(id, timer));
+        }
+
+        private void renew(long id, ScheduledFuture<?> timer) {
+            call.await(leases.renew(call.credentials(), id), response -> {
                 timer.cancel(false);
                 pending--;
                 call.send(response);

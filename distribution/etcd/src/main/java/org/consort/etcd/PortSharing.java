@@ -23,8 +23,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.naming.InvalidNameException;
@@ -48,6 +50,8 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
     private final int limit;
     private final BufferLimit buffers;
     private final StreamCounter streams = new StreamCounter();
+    private final BooleanSupplier isJoining;
+    private final CountDownLatch closed = new CountDownLatch(1);
     private final Consumer<Channel> json;
     private final Map<List<SocketAddress>, String> commonNames = new HashMap<>();
     private final Set<Channel> connections = new HashSet<>();
@@ -55,16 +59,19 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
 
     /**
      * @param hasPermissions whether the connection from an address has a call with permissions
+     * @param isJoining whether new gRPC connections have to wait
      * @param json adds the handlers for HTTP/1.1 to a connection
      */
     PortSharing(
             Optional<TlsFiles> tls,
             EtcdSettings.Limits limits,
             Predicate<SocketAddress> hasPermissions,
+            BooleanSupplier isJoining,
             Consumer<Channel> json) {
         this.tls = tls;
         this.limit = limits.connections();
         this.buffers = new BufferLimit(limits.bufferBytes(), hasPermissions, this::warn);
+        this.isJoining = isJoining;
         this.json = json;
     }
 
@@ -82,10 +89,23 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
     ServerChannel newServerChannel() {
         NioServerSocketChannel server = new NioServerSocketChannel();
         server.pipeline().addLast(this);
-        // gRPC closes only its own connections.
-        var unused = server.closeFuture()
-                .addListener(closed -> List.copyOf(connections).forEach(Channel::close));
+        var unused = server.closeFuture().addListener(done -> {
+            // The handlers of gRPC and of JSON both put this off until their calls have ended.
+            List.copyOf(connections).forEach(Channel::close);
+            checkClosed(server);
+        });
         return server;
+    }
+
+    /** Waits until the port and all connections are closed. Returns false after the timeout. Any other thread. */
+    boolean awaitClosed(long timeoutMillis) throws InterruptedException {
+        return closed.await(timeoutMillis, TimeUnit.MILLISECONDS);
+    }
+
+    private void checkClosed(Channel server) {
+        if (!server.isOpen() && connections.isEmpty()) {
+            closed.countDown();
+        }
     }
 
     StreamCounter streams() {
@@ -113,7 +133,10 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
             return;
         }
         connections.add(channel);
-        var unusedListener = channel.closeFuture().addListener(closed -> connections.remove(channel));
+        var unusedListener = channel.closeFuture().addListener(done -> {
+            connections.remove(channel);
+            checkClosed(server.channel());
+        });
         tls.ifPresent(context -> channel.pipeline().addLast(context.newHandler(channel.alloc())));
         channel.pipeline().addLast(new Detector(server, channel));
     }
@@ -150,14 +173,40 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
         }
 
         @Override
-        public void channelRead(ChannelHandlerContext context, Object message)
-                throws InvalidNameException, SSLPeerUnverifiedException {
+        public void channelRead(ChannelHandlerContext context, Object message) {
             ByteBuf bytes = (ByteBuf) message;
             received.writeBytes(bytes);
             bytes.release();
-            if (received.readableBytes() < Integer.BYTES) {
+            if (received.readableBytes() >= Integer.BYTES
+                    && context.channel().config().isAutoRead()) {
+                handOverWhenJoined(context);
+            }
+        }
+
+        /** A gRPC client uses its other endpoints until this one has answered the preface. Probes must get through. */
+        private void handOverWhenJoined(ChannelHandlerContext context) {
+            Channel channel = context.channel();
+            if (!channel.isOpen()) {
                 return;
             }
+            try {
+                boolean waits = received.getInt(0) == PREFACE && isJoining.getAsBoolean();
+                channel.config().setAutoRead(!waits);
+                if (waits) {
+                    var unused = channel.eventLoop()
+                            .schedule(
+                                    () -> handOverWhenJoined(context),
+                                    Store.JOINED_AGAIN_MILLIS,
+                                    TimeUnit.MILLISECONDS);
+                } else {
+                    handOver(context);
+                }
+            } catch (InvalidNameException | SSLPeerUnverifiedException e) {
+                exceptionCaught(context, e);
+            }
+        }
+
+        private void handOver(ChannelHandlerContext context) throws InvalidNameException, SSLPeerUnverifiedException {
             Channel channel = context.channel();
             if (received.getInt(0) == PREFACE) {
                 rememberCertificate(channel);

@@ -62,6 +62,7 @@ final class Routes {
     private final CallLimit anonymousLimit;
     private final ResponseBudget responses;
     private int checksWithoutLeader;
+    private boolean isDraining;
 
     /** Implements a method that has one request and one response. */
     private interface Unary<Q> extends BiFunction<Credentials, Q, CompletableFuture<? extends Message>> {}
@@ -108,7 +109,7 @@ final class Routes {
 
     /** Begins a call. Throws etcd's error if the call is refused. */
     <Q extends Message> AdmittedCall<Q> start(Route<Q> route, Call call) {
-        EtcdError.STOPPED.throwIf(store.hasLeft());
+        EtcdError.STOPPED.throwIf(store.hasLeft() || (isDraining && route.streams()));
         EtcdError.NO_LEADER.throwIf(call.requiresLeader() && hasNoLeader());
         boolean lacksPermissions = store.lacksPermissions(call.credentials());
         if (lacksPermissions) {
@@ -116,8 +117,11 @@ final class Routes {
             anonymousLimit.makeRoomFor(call);
         }
         CallLimit.Entry entry = (lacksPermissions ? anonymousLimit : limit).admit(call);
+        if (route.streams()) {
+            call.beginWaiting();
+        }
         ScheduledFuture<?> timer = call.loop()
-                .schedule(() -> call.run(() -> checkLongCall(route, call)), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                .schedule(() -> call.run(() -> checkLongCall(call)), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         call.whenEnded(() -> {
             timer.cancel(false);
             responses.release(call);
@@ -136,21 +140,24 @@ final class Routes {
     }
 
     /** Only a stream, a large response, or a call that waits for a lock, may last. Its client must have logged in, if that is required. */
-    private void checkLongCall(Route<?> route, Call call) {
-        EtcdError.TIMEOUT.throwIf(!route.streams() && !call.isWaiting() && !responses.contains(call));
+    private void checkLongCall(Call call) {
+        if (!call.isWaiting()) {
+            // No second check of the login: after "invalid auth token", a client repeats its write.
+            EtcdError.TIMEOUT.throwIf(!responses.contains(call));
+            return;
+        }
         store.whenJoined(call, () -> call.await(store.authorize(call.credentials(), access -> {}), users -> {}));
     }
 
     /**
-     * Ends all calls if this node has left the group, and those that require a leader if it has none. Called once a second. A change of the stack blocks the
-     * group for less.
+     * Ends the waiting calls that require a leader, if this node has none. A write must not get this error, which says that it was not executed. Called
+     * once a second. A change of the stack blocks the group for less.
      */
     void checkLeader() {
         checksWithoutLeader = hasLeader() ? 0 : checksWithoutLeader + 1;
-        if (store.hasLeft()) {
-            calls().forEach(call -> call.close(EtcdError.STOPPED.status()));
-        } else if (hasNoLeader()) {
-            calls().filter(Call::requiresLeader).forEach(call -> call.close(EtcdError.NO_LEADER.status()));
+        if (hasNoLeader()) {
+            calls().filter(call -> call.isWaiting() && call.requiresLeader())
+                    .forEach(call -> call.close(EtcdError.NO_LEADER.status()));
         }
     }
 
@@ -159,6 +166,17 @@ final class Routes {
         responses.closeOvertakenReaders(
                 store.database().oldestRevision(), store.database().revision());
         responses.closeSlowReaders(store.isJoining());
+    }
+
+    /** Ends the calls that would not end by themselves. Other requests are still served, because clients don't repeat a write that is refused. */
+    void drain() {
+        isDraining = true;
+        calls().filter(Call::isWaiting).forEach(call -> call.close(EtcdError.STOPPED.status()));
+    }
+
+    /** Ends all calls with the error that leaves their outcome open. */
+    void timeOutAll() {
+        calls().forEach(call -> call.close(EtcdError.TIMEOUT.status()));
     }
 
     private Stream<Call> calls() {

@@ -16,6 +16,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.consort.Group;
+import org.consort.Outcome;
 import org.consort.RejectedException;
 import org.consort.View;
 import org.consort.database.CommitResult;
@@ -45,7 +46,10 @@ final class Store {
     /** The table with the URLs of the members. */
     static final String MEMBERS = "etcd.members";
 
-    private static final long JOINED_AGAIN_MILLIS = 250;
+    static final long JOINED_AGAIN_MILLIS = 250;
+
+    private static final Executor AFTER_A_PAUSE =
+            CompletableFuture.delayedExecutor(JOINED_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
 
     private final Group group;
     private final CompletableFuture<?> stackChosen;
@@ -142,6 +146,26 @@ final class Store {
         } else {
             task.run();
         }
+    }
+
+    /**
+     * Makes a request, and repeats it while it is refused because this node rejoins. That happens to requests that were waiting when the node learned of
+     * its exclusion.
+     *
+     * @param request exactly one request to the group, so that a refusal proves that nothing was executed
+     */
+    private <T> CompletableFuture<T> asMember(Supplier<CompletableFuture<T>> request) {
+        return asMember(request, System.nanoTime() + Routes.TIMEOUT.toNanos());
+    }
+
+    private <T> CompletableFuture<T> asMember(Supplier<CompletableFuture<T>> request, long deadlineNanos) {
+        return request.get()
+                .exceptionallyCompose(failure -> EtcdError.isRefusal(failure, Outcome.Reason.NOT_A_MEMBER)
+                                && !hasLeft()
+                                && System.nanoTime() - deadlineNanos < 0
+                        ? completedFuture(request)
+                                .thenComposeAsync(same -> asMember(same, deadlineNanos), AFTER_A_PAUSE)
+                        : failedFuture(failure));
     }
 
     /** The cluster ID changes with the line, because revisions may then be reused. */
@@ -265,7 +289,7 @@ final class Store {
      */
     <T> CompletableFuture<T> read(Credentials credentials, Read read, Executor executor, Function<Found, T> response) {
         CompletableFuture<DatabaseSnapshot> opened =
-                read.isLinearizable() ? database.linearizableSnapshot() : completedFuture(database.snapshot());
+                read.isLinearizable() ? asMember(database::linearizableSnapshot) : completedFuture(database.snapshot());
         CompletableFuture<T> result = new CompletableFuture<>();
         var unused = opened.thenAcceptAsync(
                         snapshot -> {
@@ -362,12 +386,12 @@ final class Store {
                 .build();
     }
 
-    /** Makes a request. If a table is missing, it creates the tables, and makes the request again. */
+    /** Makes exactly one request to the group. If a table is missing, it creates the tables, and makes the request again. */
     <T> CompletableFuture<T> withTables(Supplier<CompletableFuture<T>> request) {
         if (awaitsFirstMajority()) {
             return failedFuture(EtcdError.NO_LEADER.exception());
         }
-        return (isStackChosen() ? request.get() : stackChosen.thenCompose(chosen -> request.get()))
+        return (isStackChosen() ? asMember(request) : stackChosen.thenCompose(chosen -> asMember(request)))
                 .exceptionallyCompose(failure -> EtcdError.isRejection(failure, DatabaseError.NO_SUCH_TABLE)
                         ? createTables().thenCompose(created -> request.get())
                         : failedFuture(failure));

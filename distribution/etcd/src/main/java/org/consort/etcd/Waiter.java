@@ -35,6 +35,7 @@ final class Waiter {
     /** @param then gets the revision of the first change after the given revision, or 0 if that may have been compacted */
     void awaitChange(KeyRange range, long after, Consumer<Long> then) {
         hasWaited = true;
+        call.beginWaiting();
         CompletableFuture<Long> change = new CompletableFuture<>();
         watching = store.database().watch(Watch.from(after + 1, store.table(), range), new WatchListener() {
             @Override

@@ -1,12 +1,17 @@
 package org.consort.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.consort.junit.ConsortExtension;
 import org.junit.jupiter.api.Test;
@@ -25,15 +30,23 @@ class FoundingTest {
     @Test
     void a_new_store_serves_clients_once_its_members_have_joined() throws Exception {
         try (EtcdServer server = EtcdServer.start(consort.group("a"), Map.of("port", "0"));
-                TestClient client = new TestClient(server)) {
-            TestClient.assertFails(EtcdError.NO_LEADER, () -> client.put("k", "v"));
-            TestClient.assertFails(EtcdError.NO_LEADER, () -> client.range(TestClient.rangeOf("k", "")));
+                Socket grpc = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
+            grpc.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            var put = HttpClient.newHttpClient()
+                    .sendAsync(
+                            HttpRequest.newBuilder(URI.create(server.url() + "/v3/kv/put"))
+                                    .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"aw==\"}"))
+                                    .build(),
+                            HttpResponse.BodyHandlers.ofString());
             assertEquals(503, health(server));
+            assertEquals(0, grpc.getInputStream().available(), "the answer to the preface");
+            assertFalse(put.isDone());
 
             consort.start("b");
             consort.start("c");
             consort.awaitView("a", "b", "c");
-            client.put("k", "v");
+            assertEquals(200, put.join().statusCode(), put.join().body());
+            assertNotEquals(-1, grpc.getInputStream().read());
             assertEquals(200, health(server));
         }
     }

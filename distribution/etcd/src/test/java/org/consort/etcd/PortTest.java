@@ -110,18 +110,6 @@ class PortTest extends ThreeServers {
     }
 
     @Test
-    void a_node_that_has_left_serves_nothing() throws Exception {
-        var stream = a.watchStream().send(WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.newBuilder()));
-        assertTrue(stream.next().getCreated());
-        consort.stop("a");
-
-        TestClient.assertFails(
-                EtcdError.STOPPED, () -> a.range(TestClient.rangeOf("k", "").setSerializable(true)));
-        TestClient.assertFails(EtcdError.STOPPED, stream::next);
-        assertError(503, "false", post("/health?serializable=true", ""));
-    }
-
-    @Test
     void a_serializable_health_check_needs_no_other_node() throws Exception {
         consort.cut("a");
         consort.awaitState("a", Group.State.BLOCKED);

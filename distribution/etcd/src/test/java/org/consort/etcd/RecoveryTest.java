@@ -4,10 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.util.Iterator;
 import java.util.Map;
 import org.consort.Group;
 import org.consort.database.Database;
-import org.consort.etcd.proto.PutResponse;
 import org.consort.etcd.proto.WatchCreateRequest;
 import org.consort.etcd.proto.WatchRequest;
 import org.consort.etcd.proto.WatchResponse;
@@ -60,19 +64,30 @@ class RecoveryTest {
         consort.pause("b");
         try (EtcdServer server = EtcdServer.start(consort.start("c"), Map.of("port", "0"));
                 TestClient client = new TestClient(server)) {
-            TestClient.Exchange<WatchResponse> stream = client.watchStream().send(WATCH);
-            TestClient.assertFails(
-                    EtcdError.NO_LEADER,
-                    () -> client.range(TestClient.rangeOf("k", "").setSerializable(true)));
+            HttpClient http = HttpClient.newHttpClient();
+            var watch = http.sendAsync(
+                    post(server, "watch", "{\"create_request\":{\"key\":\"aw==\"}}"), BodyHandlers.ofLines());
 
             // This takes as long as the first check of the watch's login.
-            TestClient.assertFails(
-                    EtcdError.TIMEOUT, client.open("etcdserverpb.KV/Put", PutResponse.getDefaultInstance())::next);
+            String read = http.sendAsync(
+                            post(server, "kv/range", "{\"key\":\"aw==\",\"serializable\":true}"),
+                            BodyHandlers.ofString())
+                    .join()
+                    .body();
+            assertTrue(read.contains(EtcdError.TIMEOUT.text()), read);
             consort.resume("a");
             consort.resume("b");
 
-            assertTrue(stream.next().getCreated());
-            assertEquals(client.put("k", "v"), stream.next().getHeader().getRevision());
+            Iterator<String> responses = watch.join().body().iterator();
+            assertTrue(responses.next().contains("\"created\":true"));
+            long revision = client.put("k", "v");
+            assertTrue(responses.next().contains("\"mod_revision\":\"" + revision));
         }
+    }
+
+    private static HttpRequest post(EtcdServer server, String path, String body) {
+        return HttpRequest.newBuilder(URI.create(server.url() + "/v3/" + path))
+                .POST(HttpRequest.BodyPublishers.ofString(body))
+                .build();
     }
 }
