@@ -39,3 +39,18 @@ install_missing() {
     apt-get install -y -qq "${missing[@]}"
     command -v mvn >/dev/null || die "apt-get has installed ${missing[*]}, but there is still no mvn on the PATH"
 }
+
+# install_from_conda_forge FOLDER PACKAGE=VERSION...: installs programs that Debian lacks, and puts them on the PATH.
+install_from_conda_forge() {
+    local package prefix
+    for package in "${@:2}"; do
+        prefix=$1/${package/=/-}
+        if [ ! -e "$prefix/installed" ]; then
+            command -v micromamba >/dev/null || die "$package comes from conda-forge: install micromamba, and try again"
+            echo "ci: installing $package"
+            micromamba create -q -y -p "$prefix" --override-channels -c conda-forge "$package" || die "cannot install $package"
+            touch "$prefix/installed"
+        fi
+        export PATH=$prefix/bin:$PATH
+    done
+}

@@ -1,6 +1,7 @@
 """Clusters of three on the loopback: of etcd, and of Consort."""
 import json
 import os
+import shutil
 import signal
 import subprocess
 import time
@@ -55,7 +56,9 @@ class Cluster:
     def is_running(self, number):
         try:
             with open(f"/proc/{self.pid(number)}/stat") as stat:
-                return stat.read().rpartition(") ")[2][0] != "Z"
+                fields = stat.read().rpartition(") ")[2].split()
+                # A zombie keeps its ports until its other threads have ended.
+                return fields[0] != "Z" or int(fields[17]) > 1
         except (FileNotFoundError, ProcessLookupError, KeyError):
             return False
 
@@ -66,28 +69,37 @@ class Cluster:
                 ticks += sum(map(int, stat.read().rpartition(") ")[2].split()[11:13]))
         return ticks / os.sysconf("SC_CLK_TCK")
 
-    def kill(self, number):
-        os.kill(self.pid(number), signal.SIGKILL)
+    def kill(self, number, how=signal.SIGKILL):
+        os.kill(self.pid(number), how)
         wait_until("a member has died", lambda: not self.is_running(number))
 
 
 class Etcd(Cluster):
     name = "etcd"
 
-    def __init__(self, folder):
-        super().__init__(folder / "etcd", [2479, 22479, 32479])
+    def __init__(self, folder, ports=(2479, 22479, 32479)):
+        super().__init__(folder / "etcd", ports)
+        self.peers = [f"http://127.0.0.1:{port + 1}" for port in ports]
         self.processes = {}
 
+    def identity(self, number):
+        return [f"--name=m{number}", f"--data-dir={self.folder}/{number}", f"--initial-advertise-peer-urls={self.peers[number]}",
+                "--initial-cluster=" + ",".join(f"m{i}={peer}" for i, peer in enumerate(self.peers))]
+
     def start(self):
-        peers = [f"http://127.0.0.1:{port + 1}" for port in self.ports]
         for number, endpoint in enumerate(self.endpoints):
             if not self.is_running(number):
                 with open(self.folder / f"{number}.log", "a") as log:
                     self.processes[number] = subprocess.Popen(
-                        ["etcd", f"--name=m{number}", f"--data-dir={self.folder}/{number}",
-                         f"--listen-client-urls=http://{endpoint}", f"--advertise-client-urls=http://{endpoint}",
-                         f"--listen-peer-urls={peers[number]}", f"--initial-advertise-peer-urls={peers[number]}",
-                         "--initial-cluster=" + ",".join(f"m{i}={peer}" for i, peer in enumerate(peers))], stderr=log)
+                        ["etcd", *self.identity(number), f"--listen-peer-urls={self.peers[number]}",
+                         f"--listen-client-urls=http://{endpoint}", f"--advertise-client-urls=http://{endpoint}"], stderr=log)
+
+    def restore(self, backup):
+        for number in range(3):
+            self.kill(number)
+            shutil.rmtree(self.folder / str(number))
+            subprocess.run(["etcdctl", "snapshot", "restore", backup, *self.identity(number)], check=True, capture_output=True)
+        self.restart()
 
     def pid(self, number):
         return self.processes[number].pid
@@ -95,9 +107,10 @@ class Etcd(Cluster):
 
 class Consort(Cluster):
     name = "Consort"
+    PORTS = (2379, 22379, 32379)
 
     def __init__(self, folder):
-        super().__init__(folder / "consort", [2379, 22379, 32379])
+        super().__init__(folder / "consort", self.PORTS)
 
     def start(self):
         subprocess.run([os.environ["CONSORT"], "etcd", "--folder", self.folder], check=True, stdout=subprocess.DEVNULL)
