@@ -148,13 +148,17 @@ public final class LeaderElection {
         }
 
         private void campaign() {
-            Lease.Target target = new Lease.Target(
-                    table, "leadership of '" + key + "'", LockRequest.exclusive(table.name(), key), this::resign);
             while (!withdrawn.isDone() && !table.session().hasLeft()) {
+                CompletableFuture<Void> resigned = new CompletableFuture<>();
+                Lease.Target target = new Lease.Target(
+                        table,
+                        "leadership of '" + key + "'",
+                        LockRequest.exclusive(table.name(), key),
+                        handle -> resign(handle, resigned));
                 try {
                     Optional<Lease> lease = Lease.acquire(target, Deadline.interruptible(Long.MAX_VALUE));
                     if (lease.isPresent()) {
-                        lead(lease.get());
+                        lead(lease.get(), resigned);
                     }
                 } catch (Throwable e) {
                     failed(e);
@@ -165,7 +169,7 @@ public final class LeaderElection {
             ended.complete(null);
         }
 
-        private void lead(Lease lease) throws Exception {
+        private void lead(Lease lease, CompletableFuture<Void> resigned) throws Exception {
             CompletableFuture<Void> interrupted =
                     lease.hold().end().thenAccept(loss -> loss.ifPresent(why -> thread.interrupt()));
             // The row counts for as long as its member lives, which may be longer than the candidate's bundle.
@@ -193,16 +197,21 @@ public final class LeaderElection {
                 leaveLimit.ifPresent(
                         limit -> Blocking.awaitUninterruptibly(lease.hold().revoke(), limit.toNanos()));
                 lease.hold().release();
-                if (!table.session().hasLeft()) {
-                    resignation.close();
-                }
+                // The release may continue in the background, which ends with the bundle.
+                var unused = resigned.thenRun(resignation::close);
                 // The interrupt must not hit the next term.
                 Blocking.join(interrupted);
             }
         }
 
-        private CompletableFuture<?> resign(LockHandle handle) {
-            return resign(table.database(), handle);
+        private CompletableFuture<?> resign(LockHandle handle, CompletableFuture<Void> answered) {
+            CompletableFuture<?> result = resign(table.database(), handle);
+            var unused = Outcome.of(result).thenAccept(outcome -> {
+                if (!table.session().isTransient(outcome) && !table.session().hasLeft()) {
+                    answered.complete(null);
+                }
+            });
+            return result;
         }
 
         private CompletableFuture<?> resign(Database database, LockHandle handle) {

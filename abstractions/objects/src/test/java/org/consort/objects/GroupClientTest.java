@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.ServiceLoader;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -14,23 +15,32 @@ import java.util.concurrent.TimeUnit;
 import org.consort.Group;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
+import org.consort.Registration;
 import org.consort.database.Database;
 import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
 import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
 import org.consort.database.Transaction;
+import org.consort.host.ConsortNode;
 import org.consort.host.GroupClient;
 import org.consort.junit.ConsortExtension;
+import org.consort.spi.model.ModelFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a bundle holds ends with the bundle, while its node stays in the group. */
 class GroupClientTest {
 
+    private final ModelFactory factory = ServiceLoader.load(ModelFactory.class).stream()
+            .map(ServiceLoader.Provider::get)
+            .filter(each -> each.type() == Database.class)
+            .findFirst()
+            .orElseThrow();
+
     @RegisterExtension
     final ConsortExtension consort =
-            ConsortExtension.withMembers(1).settings(group -> group.with("leave.grace.ms", "1000"));
+            ConsortExtension.withMembers(1).models(factory).settings(group -> group.with("leave.grace.ms", "1000"));
 
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
@@ -96,6 +106,39 @@ class GroupClientTest {
 
         Caller.awaitAt(group, () -> LeaderElection.of(group, "e").leader().isEmpty());
         end.release();
+    }
+
+    @Test
+    void a_resignation_that_has_not_succeeded_yet_outlives_the_client() throws InterruptedException {
+        Group group = consort.group("a");
+        GroupClient client = new GroupClient(group, "bundle shop");
+        Registration candidate = LeaderElection.of(client.group(), "e").run(lease -> events.add("leads"));
+        assertEquals("leads", Caller.next(events));
+        assertTrue(ConsortNode.moduleRemoving(group, factory).join());
+        candidate.close();
+        client.close().join();
+        assertTrue(ConsortNode.moduleAdded(group, factory).join());
+        Caller.awaitLocks(group, 0);
+        Caller.awaitAt(group, () -> LeaderElection.of(group, "e").leader().isEmpty());
+    }
+
+    @Test
+    void a_lock_that_is_granted_after_the_end_is_released() throws InterruptedException {
+        Group group = consort.group("a");
+        GroupClient client = new GroupClient(group, "bundle shop");
+        Database others = group.get(Database.class);
+        others.create("t").join();
+        LockRequest request = LockRequest.exclusive("t", Key.of("k"));
+        LockHandle lock = others.lock(request).join();
+        // In a callback, the answer can't arrive before the end.
+        others.onRelease(lock, () -> {
+            var outcome = Outcome.of(client.group().get(Database.class).lock(request));
+            var unused = client.close().thenRun(() -> events.add(String.valueOf(outcome.getNow(null))));
+        });
+        others.unlock(lock).join();
+        assertTrue(Caller.next(events).startsWith("Unknown"));
+        others.create("after").join();
+        Caller.awaitLocks(group, 0);
     }
 
     @Test
