@@ -72,6 +72,17 @@
     <!-- Built before, for a project from outside that depends on them. -->
     <dependency>
       <groupId>org.consort</groupId>
+      <artifactId>consort-junit</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
       <artifactId>consort-testkit</artifactId>
       <scope>test</scope>
     </dependency>

@@ -9,8 +9,10 @@ import java.io.IOException;
 import java.lang.module.Configuration;
 import java.lang.module.ModuleFinder;
 import java.lang.module.ResolvedModule;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -32,6 +34,24 @@ class ModulePathTest {
         }
     }
 
+    /** Adds the etcd server with the libraries in its bundle, and the libraries for tests. */
+    private static List<Path> allJars(Path folder) throws IOException {
+        List<Path> all = new ArrayList<>(jars());
+        all.add(Jars.of("consort-etcd"));
+        try (var bundle = FileSystems.newFileSystem(Jars.of("consort-etcd"));
+                Stream<Path> libraries = Files.list(bundle.getPath("lib"))) {
+            for (Path library : libraries.toList()) {
+                all.add(Files.copy(library, folder.resolve(library.getFileName().toString())));
+            }
+        }
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(
+                        jar -> jar.matches(
+                                ".*/(consort-(junit|testkit)|junit-(jupiter-(api|params)|platform-commons)|opentest4j|apiguardian)[^/]*jar"))
+                .forEach(jar -> all.add(Path.of(jar)));
+        return all;
+    }
+
     /** Otherwise only the user who built the distribution could run it. */
     @Test
     void adding_the_descriptor_keeps_the_permissions_of_a_jar() throws IOException {
@@ -45,17 +65,18 @@ class ModulePathTest {
 
     /** The compiler does not see the descriptors, but bnd knows which packages the classes use. */
     @Test
-    void each_module_can_read_the_packages_that_it_uses() throws IOException {
+    void each_module_can_read_the_packages_that_it_uses(@TempDir Path folder) throws IOException {
+        List<Path> jars = allJars(folder);
         Configuration all = Configuration.empty()
                 .resolveAndBind(
-                        ModuleFinder.of(jars().toArray(Path[]::new)),
+                        ModuleFinder.of(jars.toArray(Path[]::new)),
                         ModuleFinder.ofSystem(),
-                        Set.of("org.consort.objects"));
+                        Set.of("org.consort.objects", "org.consort.etcd", "org.consort.junit", "org.consort.testkit"));
         List<ResolvedModule> ours = all.modules().stream()
                 .filter(each -> each.name().startsWith("org.consort"))
                 .toList();
         assertEquals(
-                jars().stream()
+                jars.stream()
                         .filter(jar -> jar.getFileName().toString().startsWith("consort-"))
                         .count(),
                 ours.size());
@@ -84,24 +105,31 @@ class ModulePathTest {
     @Tag("full")
     void an_application_runs_without_flags(@TempDir Path folder) throws Exception {
         Path descriptor = Files.writeString(
-                folder.resolve("module-info.java"), "module shop { requires org.consort.objects; opens shop; }");
+                folder.resolve("module-info.java"),
+                "module shop { requires org.consort.objects; requires org.consort.etcd; opens shop; }");
         Path source = Files.writeString(folder.resolve("Shop.java"), """
                 package shop;
                 import org.consort.*;
                 public class Shop {
                     record Item(int count) {}
-                    public static void main(String[] args) {
+                    public static void main(String[] args) throws Exception {
                         try (Node node = Node.start(NodeSettings.named("a").with("tcp", "port", "0"))) {
                             Group group = node.join(GroupSettings.named("shop").protocol("quorum").with("quorum.storage", "durable"));
                             var stock = org.consort.objects.DistributedMap.of(group, "stock", String.class, Item.class);
                             stock.put("chairs", new Item(12));
                             System.out.println(stock.get("chairs"));
+                            try (var etcd = org.consort.etcd.EtcdServer.start(group, java.util.Map.of("port", "0"))) {
+                                var put = java.net.URI.create(etcd.url() + "/v3/kv/put").toURL().openConnection();
+                                put.setDoOutput(true);
+                                put.getOutputStream().write("{'key': 'YQ=='}".replace('\\'', '"').getBytes());
+                                put.getInputStream().transferTo(System.out);
+                            }
                         }
                     }
                 }
                 """);
         String path = String.join(
-                File.pathSeparator, jars().stream().map(Path::toString).toList());
+                File.pathSeparator, allJars(folder).stream().map(Path::toString).toList());
         String classes = folder.resolve("classes").toString();
         assertEquals(
                 0,
@@ -124,6 +152,9 @@ class ModulePathTest {
                 path + File.pathSeparator + classes,
                 "-m",
                 "shop/shop.Shop");
-        ConsortScript.run(java, folder.resolve("output"), 60).expect(0).says("Item[count=12]");
+        ConsortScript.run(java, folder.resolve("output"), 60)
+                .expect(0)
+                .says("Item[count=12]")
+                .says("revision");
     }
 }
