@@ -2,11 +2,7 @@ package org.consort.deployer;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,10 +10,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -54,8 +48,7 @@ final class FeatureBundles {
     /** The shown bundles, in the order in which they start. */
     private List<Bundle> shown = List.of();
 
-    /** The bundles of the last commit, followed by those that were shown since. Their data areas are in use. */
-    private final Set<Bundle> withData = new LinkedHashSet<>();
+    private final DataAreas data;
 
     FeatureBundles(BundleContext context, FeatureHooks hooks, String group, BundleCalls calls) {
         this.context = context;
@@ -63,6 +56,7 @@ final class FeatureBundles {
         this.hooks = hooks;
         this.group = group;
         this.calls = calls;
+        this.data = new DataAreas(wiring.getBundle(), group);
     }
 
     static boolean isFragment(Bundle bundle) {
@@ -140,7 +134,7 @@ final class FeatureBundles {
             affected = affectedBy(target);
             stop(affected, deadline);
         }
-        inheritData(target);
+        data.inherit(target);
         shown = target;
         hooks.show(group, target);
         Set<Bundle> stale = new HashSet<>(affected);
@@ -149,43 +143,9 @@ final class FeatureBundles {
         return target;
     }
 
-    /** Each version is a new bundle. It gets a copy of its stopped predecessor's data area, so a rollback finds the original. */
-    private void inheritData(List<Bundle> target) {
-        withData.removeIf(each -> each.getState() == Bundle.UNINSTALLED);
-        for (Bundle next : target) {
-            if (!withData.contains(next)) {
-                withData.stream()
-                        .filter(old ->
-                                !target.contains(old) && Objects.equals(old.getSymbolicName(), next.getSymbolicName()))
-                        .findFirst()
-                        .ifPresent(old -> copyData(old, next));
-            }
-        }
-        withData.addAll(target);
-    }
-
-    private static void copyData(Bundle old, Bundle next) {
-        if (isFragment(old) || isFragment(next)) {
-            return;
-        }
-        Path from = old.getDataFile("").toPath();
-        Path to = next.getDataFile("").toPath();
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
-                Path copy = to.resolve(from.relativize(file));
-                if (!Files.isDirectory(copy)) {
-                    Files.copy(
-                            file,
-                            copy,
-                            StandardCopyOption.REPLACE_EXISTING,
-                            StandardCopyOption.COPY_ATTRIBUTES,
-                            LinkOption.NOFOLLOW_LINKS);
-                }
-            }
-        } catch (IOException | UncheckedIOException e) {
-            throw new DeploymentException(
-                    "the files of " + BundleCalls.name(old) + " can't be copied to its next version", e);
-        }
+    /** Keeps the data areas of the hidden bundles until this node runs them again. */
+    void saveData() throws IOException {
+        data.save();
     }
 
     /** Stops bundles in the reverse order of their start. A bundle that fails to stop must not prevent its own replacement. */
@@ -244,9 +204,9 @@ final class FeatureBundles {
     }
 
     /** Uninstalls the hidden bundles, including the previous version. */
-    void retainShown(Deadline deadline) {
+    void retainShown(Deadline deadline) throws IOException {
         installed.values().retainAll(shown);
-        withData.retainAll(shown);
+        data.retain(shown);
         uninstallUnusable(deadline);
     }
 

@@ -138,6 +138,7 @@ final class FrameworkRuntime implements FeatureRuntime {
         CompletableFuture<Void> stopped = execute(CLEANUP_TIMEOUT, deadline -> {
             committed = Plan.EMPTY;
             switchTo(Plan.EMPTY, deadline);
+            bundles.saveData();
             bundles.retainShown(deadline);
             started.clear();
         });

@@ -100,6 +100,27 @@ class LifecycleTest extends EmbeddedFelix {
         assertEquals("two chairs", Files.readString(orders()));
     }
 
+    @Test
+    void the_data_area_survives_a_rejoin_but_not_the_removal_of_its_feature() throws IOException {
+        FeatureTask first = deploy(feature("shop", bundle("shop", 1)));
+        Files.createDirectory(orders().getParent());
+        Files.writeString(orders(), "two chairs");
+        runtime.start(task(feature("shop", bundle("shop", 2)))).join();
+        Files.writeString(orders(), "damaged");
+        runtime.stop().join();
+        runtime.commit(first).join();
+        assertEquals("two chairs", Files.readString(orders()));
+
+        Files.writeString(orders(), "a table");
+        runtime.stop().join();
+        deploy(feature("shop", bundle("shop", 3)));
+        assertEquals("a table", Files.readString(orders()));
+
+        deploy();
+        deploy(feature("shop", bundle("shop", 1)));
+        assertFalse(Files.exists(orders()));
+    }
+
     private Path orders() {
         return featureBundles()
                 .filter(each -> each.getState() == Bundle.ACTIVE)

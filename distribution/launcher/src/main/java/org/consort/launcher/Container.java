@@ -1,12 +1,15 @@
 package org.consort.launcher;
 
 import java.io.Closeable;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.Hashtable;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -98,11 +101,27 @@ final class Container {
      * The deployer installs the bundles of features again when the node has joined. Until it has started, nothing would keep the container's
      * bundles from being wired to them.
      */
-    private static void uninstallFeatures(BundleContext context) throws BundleException {
-        for (Bundle bundle : context.getBundles()) {
+    private static void uninstallFeatures(BundleContext context) throws BundleException, IOException {
+        // Of several copies of one jar, the last one was in use.
+        for (Bundle bundle : Stream.of(context.getBundles())
+                .sorted(Comparator.reverseOrder())
+                .toList()) {
             if (bundle.getLocation().startsWith("feature:")) {
+                saveData(bundle, context.getDataFile("features").toPath());
                 bundle.uninstall();
             }
+        }
+    }
+
+    /** Moves a bundle's data area to where the deployer's {@code DataAreas} finds it. A bundle that was only prepared has no files. */
+    private static void saveData(Bundle bundle, Path folder) throws IOException {
+        File area = bundle.getDataFile("");
+        String[] files = area == null ? null : area.list();
+        Path saved =
+                folder.resolve(bundle.getLocation().replaceAll("^feature:|#.*", "") + "-" + bundle.getSymbolicName());
+        if (area != null && files != null && files.length > 0 && !Files.exists(saved)) {
+            Files.createDirectories(saved.getParent());
+            Files.move(area.toPath(), saved);
         }
     }
 

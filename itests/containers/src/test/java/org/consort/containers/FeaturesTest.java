@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
+import java.util.stream.Stream;
 import org.consort.containers.FeatureNode.Behaviour;
 import org.consort.containers.FeatureNode.Command;
 import org.consort.containers.ReplicatedServiceTest.Teller;
@@ -168,6 +169,9 @@ class FeaturesTest {
 
     @Test
     void a_member_that_is_killed_with_the_new_version_returns_with_the_previous_one() throws Exception {
+        for (Path area : dataAreas(youngest)) {
+            Files.writeString(Files.createDirectories(area).resolve("orders"), "two chairs");
+        }
         TestFeature next = next("shop");
         middle.order(next, BLOCK);
         Command update = oldest.deploy("update", next, "");
@@ -181,6 +185,24 @@ class FeaturesTest {
         group.assertRunsAt(youngest, shop);
         group.assertRuns(shop);
         assertEquals(List.of(youngest, middle), group.starts(next));
+        for (Path area : dataAreas(youngest)) {
+            assertEquals("two chairs", Files.readString(area.resolve("orders")));
+        }
+    }
+
+    /** The data areas of the bundles of features, in Felix's cache. */
+    private static List<Path> dataAreas(FeatureNode node) throws IOException {
+        List<Path> areas = new ArrayList<>();
+        try (Stream<Path> bundles = Files.list(node.home.folder().resolve("cache/bundles"))) {
+            for (Path bundle : bundles.toList()) {
+                Path info = bundle.resolve("bundle.info");
+                if (Files.exists(info) && Files.readString(info).contains("feature:")) {
+                    areas.add(bundle.resolve("data"));
+                }
+            }
+        }
+        assertFalse(areas.isEmpty());
+        return areas;
     }
 
     @Test
