@@ -256,7 +256,7 @@ public interface Group extends Messenger {
      * registered with it before this node is in the group takes effect from the first entry of the log. While this node is not in the
      * group's view, requests fail with {@link Outcome.Reason#NOT_A_MEMBER}.
      *
-     * @throws IllegalArgumentException if the group does not have this model; the message lists the models that it has
+     * @throws IllegalArgumentException if this node does not have this model; the message lists the group's models
      */
     <T> T get(Class<T> type);
 
@@ -302,9 +302,10 @@ public interface Group extends Messenger {
 
     /**
      * Completes a rolling upgrade: raises the version level of each module to the installed version, which enables its new operations.
+     * Models that were installed after the group was founded are added to it, and start empty.
      * <b>This can't be undone.</b> Nodes with an older version can then neither join the group nor read its logs. It is safe to repeat the call.
      *
-     * @return the levels. Fails with {@link NotExecutedException} if the members run different versions, a voter is missing, the view changes
+     * @return the levels. Fails with {@link NotExecutedException} if the members run different versions or models, a voter is missing, the view changes
      *     meanwhile, or this node is no {@linkplain #isOperator operator}; otherwise like {@link #submit(ByteBuffer)}
      */
     CompletableFuture<List<VersionLevel>> raiseVersionLevels();

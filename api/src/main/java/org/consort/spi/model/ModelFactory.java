@@ -11,7 +11,7 @@ import org.consort.spi.WireVersion;
  */
 public interface ModelFactory {
 
-    /** The model's name. Log entries contain a hash of it. All members of a group have the same models. */
+    /** The model's name. Log entries contain a hash of it. A node needs all models of its group. */
     String name();
 
     /** The type with which users request the API object; {@link Model#api} returns an instance of it. */
@@ -39,7 +39,8 @@ public interface ModelFactory {
     }
 
     /**
-     * Creates the model of one group at this node. Called once during {@link org.consort.Node#join}, which throws the exceptions of this method.
+     * Creates the model of one group at this node. Called once during {@link org.consort.Node#join}, which throws the exceptions of this method,
+     * or when the model is installed later.
      *
      * @param settings the model's own settings, without the prefix {@code NAME.}
      * @param group the API object of the group; must not be called yet

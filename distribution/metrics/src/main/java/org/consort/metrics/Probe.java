@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import org.consort.Group;
+import org.consort.VersionLevel;
 import org.consort.feature.Features;
 
 /**
@@ -69,7 +70,9 @@ enum Probe {
 
     private static boolean lacksFeatures(Group group) {
         try {
-            return group.get(Features.class).whyNotReady().isPresent();
+            return group.get(Features.class).whyNotReady().isPresent()
+                    && group.status().versions().stream()
+                            .noneMatch(each -> each.module().equals("features") && each.level() == VersionLevel.NONE);
         } catch (IllegalArgumentException e) {
             // The group does not have the model.
             return false;

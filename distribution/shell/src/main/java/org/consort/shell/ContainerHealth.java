@@ -11,6 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.consort.Group;
+import org.consort.VersionLevel;
 import org.consort.feature.Features;
 
 /** Whether this container is in all its configured groups, and the problems if it is not. */
@@ -103,9 +104,12 @@ final class ContainerHealth {
         for (Group group : seen) {
             group.status().versions().stream()
                     .filter(each -> each.level() < each.installed())
-                    .forEach(each -> out.println(group.name() + ": '" + each.module() + "' is at version level "
-                            + each.level() + " of " + each.installed()
-                            + ". When all nodes are upgraded, run 'consort versions raise'"));
+                    .forEach(each -> out.println(group.name() + ": '" + each.module()
+                            + (each.level() == VersionLevel.NONE
+                                    ? "' is installed, but not in the group. When all nodes have it"
+                                    : "' is at version level " + each.level() + " of " + each.installed()
+                                            + ". When all nodes are upgraded")
+                            + ", run 'consort versions raise'"));
         }
         wrong.forEach(problem -> out.println("problem: " + problem.text()));
     }
@@ -130,7 +134,9 @@ final class ContainerHealth {
     }
 
     private Optional<String> featureProblem(Group group) {
-        if (!deploys.getAsBoolean()) {
+        if (!deploys.getAsBoolean()
+                || group.status().versions().stream()
+                        .anyMatch(each -> each.module().equals("features") && each.level() == VersionLevel.NONE)) {
             return Optional.empty();
         }
         try {

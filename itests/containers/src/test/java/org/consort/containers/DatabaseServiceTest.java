@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,11 +42,31 @@ class DatabaseServiceTest {
                 replace(containers.get(1));
                 loads.awaitMore();
             }
+            addModel();
             assertNothingLost(loads);
         } finally {
             for (EmbeddedContainer container : containers) {
                 container.close();
             }
+        }
+    }
+
+    private void addModel() throws Exception {
+        String api = "java.util.function.LongSupplier";
+        Path jar = Jars.counter(folder, false);
+        for (EmbeddedContainer container : containers) {
+            container.add(jar);
+            container.awaitNoService(api);
+        }
+        EmbeddedContainer first = containers.get(0);
+        Await.until(
+                "all members have announced the model",
+                () -> ((CompletableFuture<?>) first.ask("raiseVersionLevels"))
+                        .handle((levels, refusal) -> String.valueOf(levels).contains("counter, level=0"))
+                        .join(),
+                first::log);
+        for (EmbeddedContainer container : containers) {
+            container.awaitService(api, "(consort.group=test)");
         }
     }
 

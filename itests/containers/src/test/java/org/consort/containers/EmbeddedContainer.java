@@ -170,7 +170,7 @@ final class EmbeddedContainer implements AutoCloseable {
     }
 
     /** The result of a method of the group without arguments. Its types are the bundles' own, and unknown to this JVM. */
-    private Object ask(String question) throws Exception {
+    Object ask(String question) throws Exception {
         BundleContext context = framework.getBundleContext();
         for (ServiceReference<?> reference : find("org.consort.Group", "")) {
             Object group = context.getService(reference);

@@ -52,7 +52,9 @@ class VersionLevelsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(
+            names = {"NONE", "EARLY_START"},
+            mode = EnumSource.Mode.EXCLUDE)
     void a_planted_bug_is_found(Flaw flaw) {
         String found = assertThrows(AssertionError.class, random(1, flaw)::run).getMessage();
         assertTrue(found.contains("the states differ"), found);
@@ -163,6 +165,52 @@ class VersionLevelsTest {
                 .raise("a", "module=versioned, level=0")
                 .submit("c", 0, "Done")
                 .run();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void a_model_is_added_while_nodes_crash_and_bundles_come_and_go(long seed) {
+        addition(seed, Flaw.NONE).run();
+    }
+
+    @Test
+    void a_model_that_starts_when_it_is_installed_is_found() {
+        String found = assertThrows(AssertionError.class, addition(1, Flaw.EARLY_START)::run)
+                .getMessage();
+        assertTrue(found.contains("the states differ"), found);
+    }
+
+    private static Story addition(long seed, Flaw flaw) {
+        SeededRandom random = new SeededRandom(seed);
+        Story story = new Story(seed, ABSENT, flaw);
+        // Without c, the group can't add it, so no node may be kept out.
+        for (int step = 0; step < 8; step++) {
+            String node = random.pick(NODES);
+            if (node.equals("c") || random.chance(0.4)) {
+                story.restart(node, node.equals("c") || random.chance(0.5) ? ABSENT : 0)
+                        .pause(20);
+            } else {
+                story.remove(node).pause(random.below(60)).add(node, 0);
+            }
+            story.tryToRaise(random.pick(NODES)).pause(random.below(500));
+        }
+        story.settle()
+                .update("a", 0)
+                .update("b", 0)
+                .raise("a", "c does not have model")
+                .add("c", 0);
+        for (int step = 0; step < 4; step++) {
+            String node = random.pick(NODES);
+            story.pause(random.below(20)).tryToRaise(random.pick(NODES)).pause(random.below(4));
+            if (random.chance(0.6)) {
+                story.restart(node, 0).pause(20 + random.below(700));
+            } else {
+                story.update(node, 0);
+            }
+        }
+        story.settle().raise("a", "module=versioned, level=0");
+        NODES.forEach(node -> story.submit(node, 0, "Done"));
+        return story.restartAll(0).submit("c", 0, "Done");
     }
 
     /** Steps in virtual time, under load and with all of the simulator's checkers. With an odd seed, a restart replays the whole epoch. */

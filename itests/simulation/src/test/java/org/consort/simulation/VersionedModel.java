@@ -27,7 +27,8 @@ final class VersionedModel implements ModelFactory, Model {
         NONE,
         UNDECLARED_OPERATION,
         UNCHANGED_WIRE_VERSION,
-        IGNORED_LEVEL
+        IGNORED_LEVEL,
+        EARLY_START
     }
 
     private final int minor;
@@ -97,7 +98,7 @@ final class VersionedModel implements ModelFactory, Model {
     }
 
     private final class Machine implements StateMachine {
-        private long hash;
+        private long hash = flaw == Flaw.EARLY_START ? context.appliedIndex() : 0;
         private int level;
 
         @Override

@@ -271,6 +271,13 @@ public final class ConsortNode implements Node {
         throw new IllegalArgumentException("group " + group.name() + " does not run in this host");
     }
 
+    /** Sets the action that runs on the group's thread when its {@link #models(Group) models} may have changed. It must not block. */
+    public static void onModelsChanged(Group group, Runnable action) {
+        if (group instanceof HostedGroup hosted) {
+            hosted.models().onChange(action);
+        }
+    }
+
     /**
      * A module that a group uses is about to be removed, and another version may follow. When the returned future completes with true, the
      * group keeps nothing of the old version.
@@ -284,7 +291,7 @@ public final class ConsortNode implements Node {
     }
 
     /**
-     * A module was added that a group may have been waiting for since {@link #moduleRemoving}.
+     * A module was added. It is new, or the group has been waiting for it since {@link #moduleRemoving}.
      *
      * @return false if the group can't continue with it in place, so that the node has to leave the group and join it again
      */

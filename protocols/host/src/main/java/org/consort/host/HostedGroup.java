@@ -487,7 +487,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
                     models.apis().keySet().stream().map(Class::getName).toList();
             return new IllegalArgumentException(
                     "group " + name() + " has no model " + type.getName() + "; its models are " + carried
-                            + ". Install that model on all members, and add it to the setting 'abstractions' if that is set");
+                            + ". Install that model on all members, add it to the setting 'abstractions' if that is set, and run 'consort versions raise'");
         }));
     }
 

@@ -93,6 +93,7 @@ final class HistoryModel implements StateMachine {
     final List<View> views = new ArrayList<>();
     final StateMachineContext context;
     boolean stopped;
+    int received;
     /** The name of a method that fails to decode something; empty if none does. */
     String misreadsIn = "";
     /** Whether its state can't be written. */
@@ -144,6 +145,11 @@ final class HistoryModel implements StateMachine {
             Member meant = views.get(views.size() - 1).member(words[1]).orElseThrow();
             context.eject(meant.id(), "planted");
         }
+    }
+
+    @Override
+    public void receive(Entry entry) {
+        received++;
     }
 
     @Override

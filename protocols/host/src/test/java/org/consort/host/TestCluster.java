@@ -12,6 +12,7 @@ import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.GroupSettings;
 import org.consort.NodeSettings;
+import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 
@@ -30,6 +31,9 @@ final class TestCluster {
 
     /** The transports of nodes that are started from now on; the address of one is {@code TYPE-NAME}, that of the first {@code at-NAME}. */
     List<String> transports = List.of("test");
+
+    /** Further models of nodes that are started from now on. */
+    List<ModelFactory> extraModels = List.of();
 
     TestCluster(String... seeds) {
         List<String> addresses = new ArrayList<>();
@@ -58,6 +62,7 @@ final class TestCluster {
             own.put(type, new TestTransport(network, type, address));
         }
         TestModules testModules = new TestModules(own, protocols, List.of(new HistoryModel.Factory()));
+        testModules.models.addAll(extraModels);
         modules.put(at, testModules);
         ConsortNode node =
                 ConsortNode.open(NodeSettings.named(name).property("site", at), testModules, network.environment(at));

@@ -1,6 +1,5 @@
 package org.consort.host.backup;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.consort.MemberId;
@@ -45,18 +44,17 @@ public final class BackupRestore {
 
         context.explain("this node is restoring the state of its models from a backup");
 
-        List<String> absent = new ArrayList<>(models.names());
         models.restore(
                 machines -> {
                     SavedState saved = BackupFile.read(context.disk(), LogFiles.BACKUP);
-                    saved.snapshot().read(in -> GroupSnapshot.restore(in, machines, absent::remove));
+                    saved.snapshot().read(in -> GroupSnapshot.restore(in, machines));
                     return saved;
                 },
-                saved -> restored(saved, absent),
+                this::restored,
                 e -> fail(e.toString()));
     }
 
-    private void restored(SavedState saved, List<String> absent) {
+    private void restored(SavedState saved) {
 
         GroupSnapshot.Head old = saved.head();
         Optional<String> refusal = state.adopt(new GroupSnapshot.Head(
@@ -79,6 +77,9 @@ public final class BackupRestore {
             fail("revisions would repeat, because this machine's clock is too far behind. Correct it");
             return;
         }
+        List<String> absent = state.machines().versions().keySet().stream()
+                .filter(name -> !state.levels().has(name))
+                .toList();
         LOG.warn(
                 "CONSORT-H420 group={} is founded from a backup that ends at index {}, with stack \"{}\"{}",
                 context.name(),

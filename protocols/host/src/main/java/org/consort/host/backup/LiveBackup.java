@@ -92,7 +92,7 @@ public final class LiveBackup {
     }
 
     private static Optional<String> incompleteModel(GroupState state) {
-        return state.machines().all().stream()
+        return state.machines().enabled(state.levels()).stream()
                 .filter(model -> !model.machine().isComplete())
                 .findFirst()
                 .map(model -> "this member lacks a part of the state of model '" + model.name() + "'");

@@ -10,7 +10,6 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.context.MembershipListener;
 import org.consort.host.context.RejoinBackoff;
 import org.consort.host.epochs.Epochs;
-import org.consort.host.models.MemberModels;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
 import org.consort.host.policy.RecoveryPolicy;
@@ -28,15 +27,13 @@ public final class AdmissionPolicy implements MembershipListener {
 
     private final MemberContext context;
     private final GroupState state;
-    private final MemberModels models;
     private final Peers peers;
     private final Epochs epochs;
     private final RejoinBackoff backoff;
 
-    public AdmissionPolicy(MemberContext context, GroupState state, MemberModels models, Peers peers, Epochs epochs) {
+    public AdmissionPolicy(MemberContext context, GroupState state, Peers peers, Epochs epochs) {
         this.context = context;
         this.state = state;
-        this.models = models;
         this.peers = peers;
         this.epochs = epochs;
         this.backoff = context.settings().rejoinBackoff();
@@ -106,20 +103,7 @@ public final class AdmissionPolicy implements MembershipListener {
         if (clash.isPresent()) {
             return clash;
         }
-        List<String> names = request.abstractions().stream()
-                .map(text -> ModuleVersion.parse(text).name())
-                .filter(name -> !name.equals(ModuleVersion.HOST.name()))
-                .toList();
-        if (!names.equals(models.names())) {
-            return Optional.of("the group has the models " + models.names() + "; the joiner has " + names
-                    + ": all members must have the same models");
-        }
-        return models.versions().stream()
-                .map(ModuleVersion::parse)
-                .flatMap(own -> ModuleVersion.find(own.name(), request.abstractions()).stream()
-                        .flatMap(its -> its.mismatch("the joiner's model", own.wire()).stream()))
-                .findFirst()
-                .or(() -> state.levels().refusal(ModuleVersion.byName(request.abstractions())));
+        return state.levels().refusal(ModuleVersion.byName(request.abstractions()));
     }
 
     private boolean isAlive(Member holder, JoinRequest request) {

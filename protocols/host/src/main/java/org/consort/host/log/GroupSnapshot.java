@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consort.ProtocolStack;
 import org.consort.View;
@@ -85,7 +84,7 @@ public final class GroupSnapshot {
     /** Takes the state as it is now. Group's thread. */
     public static GroupSnapshot take(Head head, StateMachineLookup models) {
         GroupSnapshot snapshot = new GroupSnapshot(head);
-        for (StateMachineLookup.Model model : models.all()) {
+        for (StateMachineLookup.Model model : models.enabled(VersionLevels.of(head))) {
             snapshot.models.add(new Part(model.name(), model.snapshot()));
         }
         return snapshot;
@@ -197,20 +196,12 @@ public final class GroupSnapshot {
 
     /** Restores the models from any stream. */
     public static Head restore(InputStream in, StateMachineLookup models) throws IOException {
-        return restore(in, models, name -> {});
-    }
-
-    /** The same, and reports the name of each model that the snapshot has. */
-    public static Head restore(InputStream in, StateMachineLookup models, Consumer<String> restored)
-            throws IOException {
         return read(in, head -> VersionLevels.of(head).refusal(models.versions()), (name, part) -> {
             StateMachineLookup.Model model = models.all().stream()
                     .filter(candidate -> candidate.name().equals(name))
                     .findFirst()
-                    .orElseThrow(
-                            () -> new IOException("the group has model '" + name + "', which this node does not have"));
+                    .orElseThrow(() -> new IOException(VersionLevels.lacks(name)));
             model.machine().restore(part);
-            restored.accept(name);
         });
     }
 

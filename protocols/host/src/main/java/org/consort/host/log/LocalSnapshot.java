@@ -61,8 +61,9 @@ public final class LocalSnapshot {
 
     /** Takes the models' states as they are now. Group's thread. */
     public synchronized void take(StateMachineLookup models) {
-        models.all().forEach(model -> names.add(model.name()));
-        for (StateMachineLookup.Model model : models.all()) {
+        List<StateMachineLookup.Model> enabled = models.enabled(VersionLevels.of(head));
+        enabled.forEach(model -> names.add(model.name()));
+        for (StateMachineLookup.Model model : enabled) {
             Snapshot snapshot = model.snapshot();
             if (model.machine().supportsHandover()) {
                 live.put(model.name(), snapshot);

@@ -2,6 +2,7 @@ package org.consort.host.log;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +44,15 @@ public final class LogApplier {
         /** The version levels have risen. Throws if this node does not support them, so that it applies nothing more. */
         void levelsRaised();
     }
+
+    private static final int EARLY_LIMIT_BYTES = 1 << 24;
+    private static final int EARLY_OVERHEAD_BYTES = 256;
+
+    /** An unordered message that has overtaken the entry that adds its model. */
+    private record EarlyMessage(Delivery level, int target, LogEntry entry) {}
+
+    private final List<EarlyMessage> early = new ArrayList<>();
+    private long earlyBytes;
 
     private final MemberId self;
     private final SubmissionQueue submissions;
@@ -177,7 +187,7 @@ public final class LogApplier {
         }
         levels.retain(next);
         // Members replay from different snapshots, so an added model gets its first view when it is enabled.
-        models.viewChanged(next, levels.all()::containsKey);
+        models.viewChanged(next, levels::has);
     }
 
     /** Delivers a block. */
@@ -311,6 +321,10 @@ public final class LogApplier {
             hostEntries.levelsRaised();
             models.levelsChanged(levels);
             models.viewChanged(view.orElseThrow(), name -> !before.containsKey(name));
+            List<EarlyMessage> waiting = List.copyOf(early);
+            early.clear();
+            earlyBytes = 0;
+            waiting.forEach(each -> dispatch(each.level(), each.target(), each.entry(), delivery));
         }
     }
 
@@ -363,8 +377,13 @@ public final class LogApplier {
                 if (shown.isLocal()) {
                     delivery.result(done, result);
                 }
-            } else {
+            } else if (levels.has(model.name())) {
                 model.machine().receive(shown);
+            } else if (earlyBytes < EARLY_LIMIT_BYTES) {
+                earlyBytes += shown.length() + EARLY_OVERHEAD_BYTES;
+                early.add(new EarlyMessage(level, target, LogEntry.copyOf(shown)));
+            } else {
+                counters.add(Count.ENTRIES_UNKNOWN_TARGET);
             }
         } catch (RuntimeException e) {
             throw level == Delivery.ATOMIC ? model.failure(e, shown.index()) : model.failure(e);

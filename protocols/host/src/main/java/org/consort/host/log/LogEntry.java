@@ -1,6 +1,7 @@
 package org.consort.host.log;
 
 import java.nio.ByteBuffer;
+import java.util.Map;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.spi.Slab;
@@ -38,6 +39,15 @@ public final class LogEntry implements Entry {
     public void clear() {
         origin = null;
         slab = null;
+    }
+
+    /** Copies an entry and its payload, which are valid only during the call. */
+    public static LogEntry copyOf(Entry entry) {
+        byte[] payload = new byte[entry.length()];
+        entry.payload().get(payload);
+        LogEntry copy = new LogEntry();
+        copy.from(new Member(entry.ordinal(), entry.sender(), Map.of(), Map.of()), entry.isLocal(), entry.epoch());
+        return copy.at(entry.index(), Slab.of(ByteBuffer.wrap(payload)), 0, payload.length);
     }
 
     @Override

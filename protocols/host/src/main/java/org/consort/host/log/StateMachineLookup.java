@@ -2,10 +2,13 @@ package org.consort.host.log;
 
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.consort.View;
 import org.consort.host.wire.ModuleVersion;
 import org.consort.spi.MalformedException;
@@ -15,7 +18,7 @@ import org.consort.spi.model.StateMachine;
 import org.consort.spi.protocol.Tally;
 import org.jspecify.annotations.Nullable;
 
-/** The models' state machines of one incarnation, found by the target hash that entries carry. One machine can replace another. Group's thread. */
+/** The models' state machines of one incarnation, found by the target hash that entries carry. Machines can be added, replaced and removed. Group's thread. */
 public final class StateMachineLookup {
 
     /** One model. */
@@ -40,13 +43,13 @@ public final class StateMachineLookup {
         }
     }
 
-    private final int[] targets;
-    private final Model[] byTarget;
+    /** Copied on write, because a machine may be added while the transfer executor restores the others. */
+    private volatile Model[] byTarget;
+
     private volatile Map<String, WireVersion> versions;
 
     public StateMachineLookup(List<Model> all) {
         this.byTarget = all.toArray(new Model[0]);
-        this.targets = all.stream().mapToInt(Model::target).toArray();
         this.versions = versionsOf(all);
     }
 
@@ -62,9 +65,9 @@ public final class StateMachineLookup {
     }
 
     void levelsChanged(VersionLevels levels) {
-        for (Model model : byTarget) {
+        for (Model model : enabled(levels)) {
             try {
-                model.machine().levelChanged(Math.max(0, levels.level(model.name())));
+                model.machine().levelChanged(levels.level(model.name()));
             } catch (RuntimeException e) {
                 throw model.failure(e);
             }
@@ -75,25 +78,37 @@ public final class StateMachineLookup {
         return List.copyOf(Arrays.asList(byTarget));
     }
 
+    /** The group's models. Other machines get nothing from the log and are in no snapshot, so they are empty when the group adds them. */
+    public List<Model> enabled(VersionLevels levels) {
+        return Stream.of(byTarget).filter(model -> levels.has(model.name())).toList();
+    }
+
     /** The model an entry is for; null if there is none. */
     @Nullable
     public Model at(int target) {
-        for (int i = 0; i < targets.length; i++) {
-            if (targets[i] == target) {
-                return byTarget[i];
+        for (Model model : byTarget) {
+            if (model.target() == target) {
+                return model;
             }
         }
         return null;
     }
 
-    public Model number(int slot) {
-        return byTarget[slot];
+    /** Adds a model's machine, or replaces it. */
+    public void put(Model model) {
+        set(Stream.concat(without(model.name()), Stream.of(model)));
     }
 
-    /** Another machine serves this slot's model from now on. */
-    public void replace(int slot, StateMachine machine, ModelVersion version) {
-        Model before = byTarget[slot];
-        byTarget[slot] = new Model(before.name(), before.target(), machine, version);
+    public void remove(String name) {
+        set(without(name));
+    }
+
+    private Stream<Model> without(String name) {
+        return Stream.of(byTarget).filter(model -> !model.name().equals(name));
+    }
+
+    private void set(Stream<Model> models) {
+        byTarget = models.sorted(Comparator.comparing(Model::name)).toArray(Model[]::new);
         versions = versionsOf(all());
     }
 
@@ -109,19 +124,21 @@ public final class StateMachineLookup {
         }
     }
 
-    public void tallied(Tally tally, long index) {
+    public void tallied(Tally tally, long index, VersionLevels levels) {
         for (Model model : byTarget) {
             try {
-                model.machine().tallied(tally, index);
+                if (levels.has(model.name())) {
+                    model.machine().tallied(tally, index);
+                }
             } catch (RuntimeException e) {
                 throw model.failure(e);
             }
         }
     }
 
-    /** A timer of the model in this slot is due. */
-    public void alarm(int slot, long token) {
-        Model model = byTarget[slot];
+    /** A timer of this model is due. */
+    public void alarm(int target, long token) {
+        Model model = Objects.requireNonNull(at(target));
         try {
             model.machine().alarm(token);
         } catch (RuntimeException e) {

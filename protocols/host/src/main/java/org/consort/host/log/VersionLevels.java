@@ -72,6 +72,17 @@ public final class VersionLevels {
         return level == null ? VersionLevel.NONE : level.minor();
     }
 
+    /** Whether the group has this model. Any thread. */
+    public boolean has(String model) {
+        return levels.containsKey(model);
+    }
+
+    /** The reason that keeps a node without this model out of the group. */
+    public static String lacks(String model) {
+        return "the group has model '" + model
+                + "', which this node does not have: install it, and add it to the setting 'abstractions' if that is set";
+    }
+
     /** A new group starts at its founder's versions, except for the modules that it has restored from a backup. */
     public void found(Map<String, WireVersion> installed) {
         Map<String, WireVersion> first = new TreeMap<>(installed);
@@ -93,8 +104,7 @@ public final class VersionLevels {
         for (var level : new TreeMap<>(levels).entrySet()) {
             WireVersion wire = installed.get(level.getKey());
             if (wire == null) {
-                return Optional.of(
-                        "the group has model '" + level.getKey() + "', which this node does not have: install it");
+                return Optional.of(lacks(level.getKey()));
             }
             ModuleVersion own = new ModuleVersion(level.getKey(), wire);
             Optional<String> refusal = own.mismatch("this node's module", level.getValue())
@@ -138,6 +148,10 @@ public final class VersionLevels {
         for (Member member : view.members()) {
             Announcement its = announced.getOrDefault(member.id(), new Announcement(levels, List.of()));
             for (var module : wanted.entrySet()) {
+                if (!its.versions().containsKey(module.getKey())) {
+                    return Optional.of(member.name() + " does not have model '" + module.getKey()
+                            + "': install it on all nodes or on none, and check their setting 'abstractions'");
+                }
                 if (!module.getValue().equals(its.versions().get(module.getKey()))) {
                     return Optional.of(member.name() + " does not support level "
                             + module.getValue().minor() + " of '" + module.getKey() + "': upgrade all nodes first");

@@ -257,7 +257,7 @@ public final class LocalMember {
         remainingCopies = new RemainingCopies(context, state, peers, upcalls);
         joiner =
                 new Joiner(context, state, membership, models, peers, sender, search, recovery, crashReports, redirect);
-        admission = new AdmissionPolicy(context, state, models, peers, epochs);
+        admission = new AdmissionPolicy(context, state, peers, epochs);
         retention = new LogRetention(context, state, peers);
         sponsor = new Sponsor(
                 context, state, peers, sender, retention, admission, joiner, recovery, crashReports, remainingCopies);
@@ -279,8 +279,8 @@ public final class LocalMember {
                 joiner,
                 orderingWatchdog,
                 remainingCopies);
-        modelUpdates = new ModelBundleUpdates(context, state, models, submissions);
-        upgrade = new RollingUpgrade(context, state, submissions);
+        upgrade = new RollingUpgrade(context, state, models, submissions);
+        modelUpdates = new ModelBundleUpdates(context, state, models, submissions, upgrade);
         transportUpdate = new TransportBundleUpdate(context, state, membership, peers, sender, detector);
         protocolUpdate = new ProtocolBundleUpdate(context, state, membership, epochs, stackChange, transportUpdate);
         cleanup = new EpochCleanup(context, epochs, peers, paths, storage, recovery, protocolUpdate);

@@ -5,13 +5,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import org.consort.Group;
 import org.consort.host.log.StateMachineLookup;
 import org.consort.host.wire.ModuleVersion;
 import org.consort.spi.Settings;
 import org.consort.spi.model.ModelFactory;
-import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 
 /**
@@ -20,10 +20,14 @@ import org.consort.spi.model.StateMachineContext;
  */
 public final class GroupModels {
 
-    private final List<ModelSlot> slots;
+    private final List<ModelSlot> slots = new CopyOnWriteArrayList<>();
+    private final Settings settings;
+    private final Group group;
+    private volatile Runnable onChange = () -> {};
 
-    private GroupModels(List<ModelSlot> slots) {
-        this.slots = List.copyOf(slots);
+    private GroupModels(Settings settings, Group group) {
+        this.settings = settings;
+        this.group = group;
     }
 
     /**
@@ -32,11 +36,40 @@ public final class GroupModels {
      * @throws IllegalArgumentException if a model refuses its settings
      */
     public static GroupModels of(List<ModelFactory> factories, Settings settings, Group group) {
-        List<ModelSlot> slots = new ArrayList<>();
-        for (ModelFactory factory : factories) {
-            slots.add(new ModelSlot(slots.size(), factory, settings.under(factory.name()), group));
+        GroupModels models = new GroupModels(settings, group);
+        factories.forEach(factory -> models.install(factory).setEnabled(true));
+        return models;
+    }
+
+    /**
+     * Creates a model that the group does not have yet. Calls must not overlap.
+     *
+     * @throws IllegalArgumentException if it refuses its settings
+     */
+    public ModelSlot install(ModelFactory factory) {
+        Optional<ModelSlot> earlier = slot(factory.name());
+        if (earlier.isPresent() && earlier.get().suits(factory)) {
+            earlier.get().enter(factory);
+            earlier.get().serve();
+            return earlier.get();
         }
-        return new GroupModels(slots);
+        int number = earlier.map(ModelSlot::number).orElse(slots.size());
+        ModelSlot slot = new ModelSlot(number, factory, settings.under(factory.name()), group);
+        earlier.ifPresentOrElse(old -> slots.set(number, slot), () -> slots.add(slot));
+        return slot;
+    }
+
+    /** Sets the action that runs on the group's thread when {@link #apis} may have changed. */
+    public void onChange(Runnable action) {
+        onChange = action;
+    }
+
+    void changed() {
+        onChange.run();
+    }
+
+    List<ModelSlot> slots() {
+        return slots;
     }
 
     /** The API object of this type. */
@@ -47,20 +80,17 @@ public final class GroupModels {
                 .findFirst();
     }
 
-    /** The API objects, by type. */
+    /** The API objects of the group's models, by type. */
     public Map<Class<?>, Object> apis() {
         Map<Class<?>, Object> all = new LinkedHashMap<>();
-        slots.forEach(slot -> all.put(slot.type(), slot.api()));
+        slots.stream().filter(ModelSlot::isEnabled).forEach(slot -> all.put(slot.type(), slot.api()));
         return all;
     }
 
-    public List<String> names() {
-        return slots.stream().map(ModelSlot::name).toList();
-    }
-
-    /** The name and the wire version of each model. */
+    /** The name and the wire version of each of the group's models. */
     public List<String> versions() {
         return slots.stream()
+                .filter(ModelSlot::isEnabled)
                 .map(slot -> new ModuleVersion(slot.name(), slot.wireVersion()).toString())
                 .toList();
     }
@@ -82,19 +112,20 @@ public final class GroupModels {
     /** Names of the models that are missing while their bundles are updated: without them, no incarnation can start. */
     public List<String> absent() {
         return slots.stream()
-                .filter(slot -> slot.model().isEmpty())
+                .filter(slot -> slot.isEnabled() && slot.model().isEmpty())
                 .map(ModelSlot::name)
                 .toList();
     }
 
-    /** Creates the state machines of one incarnation, in the state before any entry, with a stand-in for each missing model. Group's thread. */
+    /** Creates the state machines of one incarnation, in the state before any entry, with a stand-in for each missing model of the group. Group's thread. */
     public StateMachineLookup machines(BiFunction<Integer, Integer, StateMachineContext> contexts) {
         List<StateMachineLookup.Model> machines = new ArrayList<>();
         for (ModelSlot slot : slots) {
             StateMachineContext context = contexts.apply(slot.number(), slot.target());
-            StateMachine machine =
-                    slot.model().map(model -> model.machine(context)).orElseGet(() -> new ModelStandIn(() -> {}));
-            machines.add(new StateMachineLookup.Model(slot.name(), slot.target(), machine, slot.version()));
+            slot.model()
+                    .map(model -> model.machine(context))
+                    .or(() -> slot.isEnabled() ? Optional.of(new ModelStandIn(() -> {})) : Optional.empty())
+                    .ifPresent(machine -> machines.add(slot.with(machine)));
         }
         return new StateMachineLookup(machines);
     }

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.host.context.MemberContext;
@@ -102,13 +101,26 @@ public final class MemberModels {
         return used;
     }
 
-    public List<String> names() {
-        return models.names();
+    public List<ModelSlot> slots() {
+        return models.slots();
+    }
+
+    /** Records which models the group has. Only a member can tell that it lacks one: others may not have reached the end of the log. */
+    public void followLevels() {
+        for (ModelSlot slot : models.slots()) {
+            boolean isEnabled = applier.levels().has(slot.name());
+            if (isEnabled || context.phase() == Phase.MEMBER) {
+                slot.setEnabled(isEnabled);
+            }
+        }
+        // By then, an added model has its first view.
+        context.execute(models::changed);
     }
 
     /** Names and wire versions of the models and the host, in the form of {@link ModuleVersion}. */
     public List<String> versions() {
-        return Stream.concat(models.versions().stream(), Stream.of(ModuleVersion.HOST.toString()))
+        return applier.models().versions().entrySet().stream()
+                .map(each -> new ModuleVersion(each.getKey(), each.getValue()).toString())
                 .toList();
     }
 
@@ -133,12 +145,15 @@ public final class MemberModels {
                     new Outcome.NotExecuted<>(Outcome.Reason.NOT_A_MEMBER, "this node is not in the group yet"));
         }
         ModelSlot model = models.slot(slot);
-        return phase == Phase.OVER || model.version().allows(applier.levels().level(model.name()), payload)
-                ? Optional.empty()
-                : Optional.of(new Outcome.NotExecuted<>(
-                        Outcome.Reason.REFUSED,
-                        "the group's version level does not allow this operation of model '" + model.name()
-                                + "' yet: upgrade all nodes, then run 'consort versions raise'"));
+        if (phase == Phase.OVER || model.version().allows(applier.levels().level(model.name()), payload)) {
+            return Optional.empty();
+        }
+        String why = applier.levels().has(model.name())
+                ? "the group's version level does not allow this operation of model '" + model.name()
+                        + "' yet: upgrade all nodes"
+                : "the group does not have model '" + model.name() + "' yet: install it on all nodes";
+        return Optional.of(
+                new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, why + ", then run 'consort versions raise'"));
     }
 
     long appliedIndex() {
@@ -151,6 +166,8 @@ public final class MemberModels {
 
     /** Runs the timers that are due. */
     public void deadline(long nowNanos) {
-        timers.ring(nowNanos, (slot, token) -> applier.models().alarm(slot, token));
+        timers.ring(
+                nowNanos,
+                (slot, token) -> applier.models().alarm(models.slot(slot).target(), token));
     }
 }

@@ -7,12 +7,14 @@ import java.util.concurrent.ConcurrentMap;
 import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.host.log.ModelVersion;
+import org.consort.host.log.StateMachineLookup;
 import org.consort.host.wire.Entries;
 import org.consort.host.wire.ModuleVersion;
 import org.consort.spi.Settings;
 import org.consort.spi.WireVersion;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
+import org.consort.spi.model.StateMachine;
 
 /** The slot of one model in a group at this node. It stays while versions of the model come and go. Any thread. */
 public final class ModelSlot {
@@ -23,6 +25,7 @@ public final class ModelSlot {
     private final Settings settings;
     private final Group group;
     private volatile ModelVersion version;
+    private volatile boolean isEnabled;
     private final Optional<ModelProxy> proxy;
     private Optional<ModelFactory> factory;
     private Optional<Model> model;
@@ -71,6 +74,20 @@ public final class ModelSlot {
 
     public int number() {
         return number;
+    }
+
+    /** Whether the group has this model, as far as this node knows. Until it has joined, it assumes so for the models that it started with. */
+    public boolean isEnabled() {
+        return isEnabled;
+    }
+
+    void setEnabled(boolean now) {
+        isEnabled = now;
+    }
+
+    /** A machine of the installed version, as the log sees it. */
+    public StateMachineLookup.Model with(StateMachine machine) {
+        return new StateMachineLookup.Model(name, target(), machine, version);
     }
 
     /** The hash of its name, which entries carry. */

@@ -3,12 +3,10 @@ package org.consort.host.models;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import org.consort.Member;
 import org.consort.View;
 import org.consort.host.log.LogEntry;
 import org.consort.host.log.ModelVersion;
 import org.consort.host.runtime.InvariantViolation;
-import org.consort.spi.Slab;
 import org.consort.spi.model.Entry;
 import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachine;
@@ -49,23 +47,11 @@ public final class ModelStandIn implements StateMachine {
         }
     }
 
-    /** Copies an entry and its payload, which are valid only during the call. */
-    private static LogEntry copy(Entry entry, boolean local) {
-        byte[] payload = new byte[entry.length()];
-        entry.payload().get(payload);
-        LogEntry copy = new LogEntry();
-        copy.from(
-                new Member(entry.ordinal(), entry.sender(), java.util.Map.of(), java.util.Map.of()),
-                local,
-                entry.epoch());
-        return copy.at(entry.index(), Slab.of(ByteBuffer.wrap(payload)), 0, payload.length);
-    }
-
     @Override
     public ByteBuffer apply(Entry entry) {
         long index = entry.index();
         InvariantViolation.check(!entry.isLocal(), "this member's entry %d of %d arrived late", index, index);
-        LogEntry copy = copy(entry, false);
+        LogEntry copy = LogEntry.copyOf(entry);
         keep(entry.length(), (machine, version) -> {
             if (version.allows(replayedLevel, copy)) {
                 machine.apply(copy);
@@ -76,7 +62,7 @@ public final class ModelStandIn implements StateMachine {
 
     @Override
     public void receive(Entry entry) {
-        LogEntry copy = copy(entry, entry.isLocal());
+        LogEntry copy = LogEntry.copyOf(entry);
         keep(entry.length(), (machine, version) -> machine.receive(copy));
     }
 

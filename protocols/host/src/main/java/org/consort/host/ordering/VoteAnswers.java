@@ -95,7 +95,7 @@ public final class VoteAnswers implements MembershipListener {
         if (context.phase() == Phase.MEMBER && tally.answers().containsKey(state.ordinal())) {
             open.remove(tally.voteId());
         }
-        state.machines().tallied(tally, index);
+        state.machines().tallied(tally, index, state.levels());
     }
 
     @Override

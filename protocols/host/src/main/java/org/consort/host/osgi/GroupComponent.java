@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Dictionary;
 import java.util.Hashtable;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -17,10 +19,13 @@ import org.consort.GroupSettings;
 import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.host.ConsortNode;
+import org.consort.host.log.VersionLevels;
 import org.consort.spi.Blocking;
 import org.consort.spi.model.ModelFactory;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.annotations.Activate;
@@ -37,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * registers two kinds of services with the property {@code consort.group}: the {@link Group}, and the API of each model. Both stay registered until
  * the group is left, so whatever users register with a model before the node is in the group takes effect once it is. When one of its modules is
  * removed, the group stays in place and waits for another version of it. If it can't, the node leaves the group first, and joins again when the
- * module is back.
+ * module is back. A model that the group does not have loses its service when the node joins, and gets it when the group adds it.
  */
 @Component(
         service = {},
@@ -54,7 +59,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
     private final BundleContext bundles;
     private final NodeComponent node;
     private final StackConfigSync stack;
-    private final List<ServiceRegistration<?>> apis = new ArrayList<>();
+    private final Map<Class<?>, ServiceRegistration<?>> apis = new LinkedHashMap<>();
     private Optional<Group> group = Optional.empty();
     private Optional<ServiceRegistration<?>> service = Optional.empty();
     private boolean closed;
@@ -160,9 +165,10 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
             stack.joined(joined);
             service = Optional.of(bundles.registerService(
                     Group.class.getName(), node.clients().service(facade -> facade.apply(joined)), properties()));
-            ConsortNode.models(joined)
-                    .forEach((type, api) -> apis.add(bundles.registerService(
-                            type.getName(), node.clients().model(joined, type), properties())));
+            // Components are activated on the registering thread, and may wait for the group.
+            ConsortNode.onModelsChanged(
+                    joined, () -> new Thread(this::updateApis, "consort-" + joined.name() + "-services").start());
+            updateApis();
             joined.listen(this);
         } catch (IllegalArgumentException | IllegalStateException e) {
             LOG.error("CONSORT-H701 group={} can't be joined: {}", settings().name(), e.getMessage());
@@ -170,6 +176,41 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
             // A model failed, perhaps a third-party one: this component and the other groups continue.
             LOG.error("CONSORT-H701 group={} can't be joined", settings().name(), e);
         }
+    }
+
+    /** Registers the services of exactly the group's models. */
+    private void updateApis() {
+        List<ServiceRegistration<?>> old = new ArrayList<>();
+        synchronized (this) {
+            if (group.isEmpty() || group.get().state() == Group.State.LEFT) {
+                return;
+            }
+            Group joined = group.get();
+            Set<Class<?>> types = ConsortNode.models(joined).keySet();
+            for (Class<?> type : types) {
+                if (!apis.containsKey(type)) {
+                    apis.put(
+                            type,
+                            bundles.registerService(
+                                    type.getName(), node.clients().model(joined, type), properties()));
+                }
+            }
+            apis.forEach((type, registration) -> {
+                if (!types.contains(type)) {
+                    old.add(registration);
+                }
+            });
+            apis.keySet().retainAll(types);
+        }
+        old.forEach(GroupComponent::unregister);
+    }
+
+    /** Whether the node has stopped at a model in the log that is installed now. */
+    private boolean canResume(Group stopped) {
+        return stopped.state() == Group.State.LEFT
+                && models().isEmpty()
+                && node.modules().abstractions().stream()
+                        .anyMatch(model -> stopped.stateDetail().contains(VersionLevels.lacks(model.name())));
     }
 
     private boolean isReady() {
@@ -223,11 +264,24 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
             came();
             return;
         }
+        if (module instanceof ModelFactory model && isFromOwnFeature(model)) {
+            LOG.error(
+                    "CONSORT-H610 group={} model={} is not used, because a feature of this group contains it. A node needs its models before it joins: copy the bundle into deploy/",
+                    settings().name(),
+                    model.name());
+            return;
+        }
         var unused = ConsortNode.moduleAdded(joined.get(), module).thenAccept(inPlace -> {
-            if (!inPlace) {
+            if (!inPlace || canResume(joined.get())) {
                 rejoining(() -> rejoin(joined.get()));
             }
         });
+    }
+
+    private boolean isFromOwnFeature(ModelFactory model) {
+        Bundle bundle = FrameworkUtil.getBundle(model.getClass());
+        return bundle != null
+                && bundle.getLocation().startsWith("feature:" + settings().name() + "/");
     }
 
     /** Runs a task on a separate thread: the caller may be on the group's thread, which leaving waits for. */
@@ -249,6 +303,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
     public void onState(Group.State state, String why) {
         if (state == Group.State.LEFT) {
             unregisterApis();
+            joined().filter(this::canResume).ifPresent(one -> rejoining(() -> rejoin(one)));
         } else if (state == Group.State.ACTIVE) {
             joined().ifPresent(one -> changeLater(one.view()));
         }
@@ -277,7 +332,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
     private void unregisterApis() {
         List<ServiceRegistration<?>> old;
         synchronized (this) {
-            old = List.copyOf(apis);
+            old = List.copyOf(apis.values());
             apis.clear();
         }
         old.forEach(GroupComponent::unregister);

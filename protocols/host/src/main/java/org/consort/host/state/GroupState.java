@@ -143,7 +143,7 @@ public final class GroupState implements GroupSnapshot.Source {
 
     /** Some parts of one model, without the IDs and fragments of messages. Empty if there is no such model, or it has no parts. */
     public Optional<GroupSnapshot> partialSnapshot(String name, Set<String> parts) {
-        return machines().all().stream()
+        return machines().enabled(levels()).stream()
                 .filter(model -> model.name().equals(name))
                 .findFirst()
                 .flatMap(model -> model.machine().partialSnapshot(parts))

@@ -122,11 +122,13 @@ public final class BundleUpdates {
         return true;
     }
 
-    /** Ends a member that started while a module was being removed. */
+    /** Ends a member that started while a module was being removed, or gives it a model that was installed meanwhile. */
     public void endIfModuleMissing(MemberContext begun) {
         List<String> absent = missingModules();
         if (!absent.isEmpty()) {
             begun.finish(End.RENEWED, String.join(", ", absent) + " went away");
+        } else {
+            running.get().ifPresent(member -> member.models().followInstalled());
         }
     }
 
@@ -172,10 +174,14 @@ public final class BundleUpdates {
         if (slot.isEmpty()) {
             return CompletableFuture.completedFuture(true);
         }
-        if (host.settings().replaceNanos() == 0) {
-            return CompletableFuture.completedFuture(false);
+        String what = "model '" + slot.get().name() + "'";
+        boolean wasEnabled = slot.get().isEnabled();
+        if (wasEnabled) {
+            if (host.settings().replaceNanos() == 0) {
+                return CompletableFuture.completedFuture(false);
+            }
+            startTimeout(what);
         }
-        startTimeout("model '" + slot.get().name() + "'");
         CompletableFuture<Boolean> gone = new CompletableFuture<>();
         if (!runInMember((member, done) -> member.models().removing(slot.get(), done), gone)) {
             slot.get().leave(ModelBundleUpdates.refusal(slot.get().name()));
@@ -184,16 +190,21 @@ public final class BundleUpdates {
         CompletableFuture<Boolean> released =
                 gone.thenCompose(may -> retained.detachFromModels().thenApply(done -> may));
         return released.whenComplete((may, failure) -> {
-            if (failure != null || !may) {
-                cancelTimeout("model '" + slot.get().name() + "'");
+            if (failure != null || !may || (wasEnabled && !slot.get().isEnabled())) {
+                cancelTimeout(what);
+            } else if (!wasEnabled && slot.get().isEnabled()) {
+                startTimeout(what);
             }
         });
     }
 
     private CompletableFuture<Boolean> modelAdded(ModelFactory factory) {
         Optional<ModelSlot> slot = models.slot(factory.name());
-        if (slot.isEmpty() || slot.get().model().isPresent()) {
+        if (slot.flatMap(ModelSlot::model).isPresent()) {
             return CompletableFuture.completedFuture(true);
+        }
+        if (slot.isEmpty() || !slot.get().isEnabled()) {
+            return install(factory);
         }
         if (!slot.get().suits(factory)) {
             LOG.warn(
@@ -227,6 +238,30 @@ public final class BundleUpdates {
             cancelTimeout("model '" + factory.name() + "'");
             return serves;
         });
+    }
+
+    /** Prepares a model that the group does not have. It starts when the version levels are raised. */
+    private CompletableFuture<Boolean> install(ModelFactory factory) {
+        List<String> allowed = host.settings().abstractions();
+        if (!allowed.isEmpty() && !allowed.contains(factory.name())) {
+            LOG.info(
+                    "group={} model={} is not used, because the setting 'abstractions' does not list it",
+                    host.asked().name(),
+                    factory.name());
+            return CompletableFuture.completedFuture(true);
+        }
+        try {
+            models.install(factory);
+        } catch (RuntimeException | LinkageError e) {
+            ModelBundleUpdates.logIgnored(host.asked().name(), factory.name(), e);
+            return CompletableFuture.completedFuture(true);
+        }
+        CompletableFuture<Boolean> ready = new CompletableFuture<>();
+        BiConsumer<Running, CompletableFuture<Boolean>> create = (member, done) -> {
+            member.models().followInstalled();
+            done.complete(true);
+        };
+        return runInMember(create, ready) ? ready : CompletableFuture.completedFuture(true);
     }
 
     private CompletableFuture<Boolean> protocolRemoving(ProtocolFactory factory) {

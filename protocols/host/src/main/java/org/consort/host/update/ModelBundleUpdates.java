@@ -15,6 +15,7 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.log.ModelVersion;
+import org.consort.host.log.StateMachineLookup;
 import org.consort.host.models.MemberModels;
 import org.consort.host.models.ModelContext;
 import org.consort.host.models.ModelSlot;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Updates the models' state machines while the member runs. It waits until this member's submissions to the old machine are answered, saves
  * the state at an index of the log, keeps the machine's entries from there on, restores the state into the new machine, and gives it the
- * kept entries. Group's thread.
+ * kept entries. A model that the group does not have has no state, so its machine is simply created or stopped. Group's thread.
  */
 public final class ModelBundleUpdates {
 
@@ -70,15 +71,21 @@ public final class ModelBundleUpdates {
     private final GroupState state;
     private final MemberModels models;
     private final SubmissionQueue submissions;
+    private final RollingUpgrade upgrade;
 
     private final Map<Integer, Update> updates = new LinkedHashMap<>();
 
     public ModelBundleUpdates(
-            MemberContext context, GroupState state, MemberModels models, SubmissionQueue submissions) {
+            MemberContext context,
+            GroupState state,
+            MemberModels models,
+            SubmissionQueue submissions,
+            RollingUpgrade upgrade) {
         this.context = context;
         this.state = state;
         this.models = models;
         this.submissions = submissions;
+        this.upgrade = upgrade;
     }
 
     /** The answer to submitters while a model is being updated. */
@@ -89,7 +96,60 @@ public final class ModelBundleUpdates {
 
     /** The name of a model that is being updated; empty if there is none. */
     public Optional<String> updating() {
-        return updates.values().stream().findFirst().map(update -> update.slot.name());
+        return updates.values().stream()
+                .map(update -> update.slot)
+                .filter(ModelSlot::isEnabled)
+                .findFirst()
+                .map(ModelSlot::name);
+    }
+
+    /** Gives a machine to exactly those of the models outside the group that are installed. A faulty one must not end the member. */
+    void followInstalled() {
+        for (ModelSlot slot : models.slots()) {
+            boolean hasMachine = state.machines().versions().containsKey(slot.name());
+            if (slot.isEnabled() || hasMachine == slot.model().isPresent()) {
+                continue;
+            }
+            if (hasMachine) {
+                context.finish(End.RENEWED, "model '" + slot.name() + "' went away");
+                return;
+            }
+            try {
+                ModelContext made = models.newContext(slot.number(), slot.target());
+                state.machines().put(slot.with(slot.model().orElseThrow().machine(made)));
+            } catch (RuntimeException | LinkageError e) {
+                logIgnored(context.name(), slot.name(), e);
+                discard(slot);
+            }
+        }
+        if (context.phase() == Phase.MEMBER) {
+            upgrade.tick();
+        }
+    }
+
+    static void logIgnored(String group, String model, Throwable failure) {
+        LOG.error(
+                "CONSORT-H609 group={} model={} has failed, and can't be added to the group: correct its bundle",
+                group,
+                model,
+                failure);
+    }
+
+    /** Removes a model that the group does not have. */
+    private void discard(ModelSlot slot) {
+        StateMachineLookup.Model old = state.machines().at(slot.target());
+        state.machines().remove(slot.name());
+        models.timers().clear(slot.number());
+        models.context(slot.number()).close();
+        try {
+            slot.leave(new Outcome.NotExecuted<>(
+                    Outcome.Reason.REFUSED, "model '" + slot.name() + "' is not installed at this node"));
+            if (old != null) {
+                old.machine().stop();
+            }
+        } catch (RuntimeException | LinkageError e) {
+            logIgnored(context.name(), slot.name(), e);
+        }
     }
 
     /**
@@ -101,10 +161,13 @@ public final class ModelBundleUpdates {
         Update update = new Update(slot, gone);
         updates.put(slot.number(), update);
         if (context.phase() != Phase.MEMBER) {
-            context.finish(End.RENEWED, state.missingModel().orElseThrow());
+            models.followLevels();
+            context.finish(End.RENEWED, "model '" + slot.name() + "' is being replaced at " + context.self());
             return;
         }
         context(update).refuse(Optional.of(update.refusal()));
+        // Draining waits for this announcement too. A raise that precedes it still finds the machine.
+        upgrade.withdraw(slot.name());
         drain(update);
         context.environment().after(DRAIN_NANOS, () -> context.execute(() -> drainTimedOut(update)));
     }
@@ -124,7 +187,7 @@ public final class ModelBundleUpdates {
 
     private void drainTimedOut(Update update) {
         update.hurried = true;
-        if (update.settled) {
+        if (update.settled || !update.slot.isEnabled()) {
             saveWhenIdle(update);
         } else if (!update.gone.isDone()) {
             keepOldVersion(update);
@@ -151,6 +214,12 @@ public final class ModelBundleUpdates {
         if (update.old != null || update.gone.isDone() || updates.get(update.slot.number()) != update) {
             return;
         }
+        if (!update.slot.isEnabled()) {
+            discard(update.slot);
+            forget(update);
+            update.gone.complete(true);
+            return;
+        }
         StateMachine machine = machine(update);
         if (machine.isAwaited() && !update.hurried) {
             context.environment().after(LOOK_NANOS, () -> context.execute(() -> saveWhenIdle(update)));
@@ -160,7 +229,7 @@ public final class ModelBundleUpdates {
     }
 
     private StateMachine machine(Update update) {
-        return state.machines().number(update.slot.number()).machine();
+        return Objects.requireNonNull(state.machines().at(update.slot.target())).machine();
     }
 
     private void save(Update update, StateMachine machine) {
@@ -168,13 +237,16 @@ public final class ModelBundleUpdates {
         ModelStandIn standIn = new ModelStandIn(
                 () -> context.execute(() -> eject(update, "too many entries arrived for it in the meantime")));
         update.old = machine;
-        standIn.levelChanged(Math.max(0, state.levels().level(update.slot.name())));
-        if (state.levels().all().containsKey(update.slot.name())) {
-            standIn.viewChanged(state.view());
-        }
+        standIn.levelChanged(state.levels().level(update.slot.name()));
+        standIn.viewChanged(state.view());
         update.index = state.lastIndex();
         update.standIn = standIn;
-        state.machines().replace(update.slot.number(), standIn, ModelVersion.absent(update.slot.wireVersion()));
+        state.machines()
+                .put(new StateMachineLookup.Model(
+                        update.slot.name(),
+                        update.slot.target(),
+                        standIn,
+                        ModelVersion.absent(update.slot.wireVersion())));
         models.timers().clear(update.slot.number());
         context.executors().transfer().execute(() -> {
             Optional<String> failure = write(snapshot, update);
@@ -259,7 +331,7 @@ public final class ModelBundleUpdates {
         if (standIn.isFull()) {
             return;
         }
-        state.machines().replace(update.slot.number(), machine, update.slot.version());
+        state.machines().put(update.slot.with(machine));
         // The level may have risen since the bundle was accepted.
         Optional<String> tooOld = state.levels().refusal(state.machines().versions());
         if (tooOld.isPresent()) {
@@ -286,6 +358,7 @@ public final class ModelBundleUpdates {
 
     private void forget(Update update) {
         updates.remove(update.slot.number());
+        upgrade.endWithdrawal(update.slot.name());
         Spool saved = update.state;
         context.executors().transfer().execute(() -> {
             try {

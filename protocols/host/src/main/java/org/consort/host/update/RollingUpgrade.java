@@ -2,9 +2,11 @@ package org.consort.host.update;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Delivery;
@@ -17,6 +19,7 @@ import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.context.MembershipListener;
 import org.consort.host.log.VersionLevels;
 import org.consort.host.log.VersionLevels.Announcement;
+import org.consort.host.models.MemberModels;
 import org.consort.host.state.GroupState;
 import org.consort.host.submission.SubmissionQueue;
 import org.consort.host.wire.Entries;
@@ -32,18 +35,22 @@ public final class RollingUpgrade implements MembershipListener {
 
     private final MemberContext context;
     private final GroupState state;
+    private final MemberModels models;
     private final SubmissionQueue submissions;
+    private final Set<String> withdrawn = new HashSet<>();
     private Map<String, WireVersion> installed = Map.of();
     private volatile boolean mustRepeat;
 
-    public RollingUpgrade(MemberContext context, GroupState state, SubmissionQueue submissions) {
+    public RollingUpgrade(MemberContext context, GroupState state, MemberModels models, SubmissionQueue submissions) {
         this.context = context;
         this.state = state;
+        this.models = models;
         this.submissions = submissions;
     }
 
     @Override
     public void joined(View view, Arrival how) {
+        models.followLevels();
         installed = state.machines().versions();
         publish();
         announceIfAhead();
@@ -57,11 +64,28 @@ public final class RollingUpgrade implements MembershipListener {
 
     /** Called at every tick of a member. Notices the update of a bundle. */
     public void tick() {
-        if (mustRepeat || !installed.equals(state.machines().versions())) {
-            installed = state.machines().versions();
+        Map<String, WireVersion> now = state.machines().versions();
+        if (!withdrawn.isEmpty()) {
+            now = new TreeMap<>(now);
+            now.keySet()
+                    .removeIf(
+                            name -> withdrawn.contains(name) && !state.levels().has(name));
+        }
+        if (mustRepeat || !installed.equals(now)) {
+            installed = now;
             publish();
             announce();
         }
+    }
+
+    /** A model's bundle is stopping. If the group does not have the model, this announces that it can't be added, until {@link #endWithdrawal}. */
+    void withdraw(String model) {
+        withdrawn.add(model);
+        tick();
+    }
+
+    void endWithdrawal(String model) {
+        withdrawn.remove(model);
     }
 
     private void announceIfAhead() {
@@ -139,6 +163,7 @@ public final class RollingUpgrade implements MembershipListener {
         state.levels().refusal(state.machines().versions()).ifPresent(why -> {
             throw new IllegalStateException(why);
         });
+        models.followLevels();
         LOG.info(
                 "group={} version.levels={}",
                 context.name(),
