@@ -80,4 +80,10 @@ public interface ChannelHandler {
         /** The address is invalid. This is an error in this node's configuration. */
         NO_ADDRESS
     }
+
+    /**
+     * The channel's thread was {@linkplain GroupThread#abandon abandoned}. This last call comes from another thread, possibly in place of {@link #opened}.
+     * The channel must not be used any more, not even closed, and its peers are not told. The group may open another one.
+     */
+    default void threadLost() {}
 }

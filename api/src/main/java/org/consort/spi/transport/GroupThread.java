@@ -28,4 +28,14 @@ public interface GroupThread {
      * cancels the timer.
      */
     void wakeAt(long nanos);
+
+    /**
+     * Gives up this thread, which will never return from the handler or task that it is in. The caller guarantees that, and is on another thread.
+     * Before this returns, every channel of the thread has {@linkplain ChannelHandler#threadLost lost it}. Later channels get another thread.
+     *
+     * @throws UnsupportedOperationException if the transport can't replace a thread
+     */
+    default void abandon() {
+        throw new UnsupportedOperationException("this transport can't replace a thread");
+    }
 }

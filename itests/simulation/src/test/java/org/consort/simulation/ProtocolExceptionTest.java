@@ -1,60 +1,205 @@
 package org.consort.simulation;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import org.consort.MemberId;
+import java.util.Optional;
+import java.util.Set;
+import org.consort.Force;
+import org.consort.Group;
+import org.consort.Outcome;
+import org.consort.ProtocolStack;
 import org.consort.View;
+import org.consort.host.storage.LogFiles;
+import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
-import org.consort.spi.Settings;
-import org.consort.spi.protocol.Protocol;
-import org.consort.spi.protocol.ProtocolContext;
-import org.consort.spi.protocol.ProtocolFactory;
+import org.consort.testkit.check.Event;
+import org.consort.testkit.check.History;
+import org.consort.testkit.sim.Application;
 import org.consort.testkit.sim.ClusterSim;
+import org.consort.testkit.sim.Fault;
+import org.consort.testkit.sim.InterceptedProtocol;
 import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.SeededRandom;
+import org.consort.testkit.sim.Seeds;
+import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.Trace;
+import org.consort.testkit.sim.VirtualClock;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node recovers from an exception of its protocol, but a simulation still fails. */
+/** A protocol with a log on disk throws exceptions under load, and no acknowledged entry is lost. See ADR 62. */
 class ProtocolExceptionTest {
 
-    @Test
-    void a_rejoin_does_not_hide_the_exception() {
-        ClusterSim.Plan plan = new ClusterSim.Plan(new ThrowsOnce(), List.of(), Map.of());
+    private static final ProtocolStack SOUND = ProtocolStack.of("quorum").with("storage", "durable");
+    private static final ProtocolStack FAULTY = ProtocolStack.of("faulty").with("storage", "durable");
+    private static final String ALL_NODES = "[abc]";
 
-        String violation = ClusterSim.runOnce(plan, Schedule.quiet(1, 3), Trace.none())
+    @Test
+    void a_rejoin_does_not_hide_an_unexpected_exception() {
+        int[] submissions = {0};
+        var once = new InterceptedProtocol("ring", new RingFactory(), (node, method) -> {
+            if (method.equals("submit") && ++submissions[0] == 20) {
+                throw new IllegalStateException("planted");
+            }
+        });
+        String violation = ClusterSim.runOnce(
+                        new ClusterSim.Plan(once, List.of(), Map.of()), Schedule.quiet(1, 3), Trace.none())
                 .violation()
                 .orElse("none");
-
         assertTrue(violation.contains("threw an exception"), violation);
     }
 
-    private static final class ThrowsOnce implements ProtocolFactory {
-        private final ProtocolFactory ring = new RingFactory();
-        private int submissions;
+    /** Depending on the seed, the protocol fails before, while or after the first snapshots are written. A node without a log refuses the force. */
+    @ParameterizedTest
+    @ValueSource(strings = {"start", "checkpoint", "stored", "frame", "burstEnd|stop|close", "leader"})
+    void another_protocol_continues_with_all_entries(String methods) {
+        for (long seed : seeds()) {
+            long calls = methods.equals("start") ? 0 : new SeededRandom(seed).between(0, 12) >> seed % 3;
+            new Run(seed, ALL_NODES, methods, calls)
+                    .run(
+                            "quorum",
+                            force("a", 5_000, Force.IF_BLOCKED),
+                            force("b", 7_000, Force.IF_BLOCKED),
+                            force("c", 9_000, Force.IF_BLOCKED));
+        }
+    }
 
-        @Override
-        public String type() {
-            return ring.type();
+    @Test
+    void an_unreadable_log_is_left_only_if_the_operator_insists() {
+        for (long seed : seeds()) {
+            Run run = new Run(seed, ALL_NODES, ".*", 3_000);
+            run.run("quorum", force("a", 8_000, Force.IF_BLOCKED), force("a", 12_000, Force.EVEN_IF_ORDERING));
+            assertTrue(run.wasBlockedAfterForce, "seed " + seed);
+            run.processes
+                    .values()
+                    .forEach(node -> assertTrue(
+                            node.files().keySet().stream().anyMatch(name -> name.startsWith(LogFiles.ASIDE)),
+                            node.name()));
+        }
+    }
+
+    @Test
+    void a_corrected_bundle_recovers_the_log() {
+        for (long seed : seeds()) {
+            Run run = new Run(seed, ALL_NODES, ".*", 3_000);
+            run.correctedMillis = 5_000;
+            run.run("faulty", update("a"), update("b"), update("c"));
+        }
+    }
+
+    @Test
+    void one_member_rejoins_by_itself() {
+        for (long seed : seeds()) {
+            Run run = new Run(seed, "b", ".*", 1_000);
+            run.correctedMillis = 3_000;
+            run.run("faulty");
+        }
+    }
+
+    private static long[] seeds() {
+        return Seeds.fixedAndFresh("ProtocolExceptionTest", 20, 4).toArray();
+    }
+
+    private static Schedule.Timed at(long millis, Fault fault) {
+        return new Schedule.Timed(millis, fault);
+    }
+
+    private static Schedule.Timed update(String node) {
+        return at(6_000, new Fault.Replace(node, Fault.Part.PROTOCOL, 100));
+    }
+
+    private static Schedule.Timed force(String node, long millis, Force how) {
+        return at(millis, new Fault.Force(node, SOUND, how));
+    }
+
+    private static final class Run implements Application {
+        private final long seed;
+        private final String nodes;
+        private final String methods;
+        private final Map<String, Process> processes = new HashMap<>();
+        private long callsLeft;
+        private long correctedMillis = 1_000_000;
+        private boolean isCorrected;
+        private boolean wasBlockedAfterForce;
+
+        Run(long seed, String nodes, String methods, long calls) {
+            this.seed = seed;
+            this.nodes = nodes;
+            this.methods = methods;
+            this.callsLeft = calls;
         }
 
         @Override
-        public void validate(Settings settings, View view) {
-            ring.validate(settings, view);
+        public void started(Process process) {
+            processes.put(process.name(), process);
         }
 
         @Override
-        public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
-            Protocol sound = ring.create(settings, self, context);
-            return (Protocol) Proxy.newProxyInstance(
-                    Protocol.class.getClassLoader(), new Class<?>[] {Protocol.class}, (proxy, method, arguments) -> {
-                        if (method.getName().equals("submit") && ++submissions == 20) {
-                            throw new IllegalStateException("planted");
-                        }
-                        return method.invoke(sound, arguments);
-                    });
+        public void founded(VirtualClock clock) {
+            Process a = processes.get("a");
+            a.after(correctedMillis, () -> isCorrected = true);
+            a.after(11_000, () -> wasBlockedAfterForce = a.group().status().has(Group.Condition.Kind.PROTOCOL_FAILED));
+        }
+
+        @Override
+        public boolean injectsProtocolFailures() {
+            return true;
+        }
+
+        private void call(String node, String method) {
+            if (!isCorrected && node.matches(nodes) && method.matches(methods) && --callsLeft < 0) {
+                throw new IllegalStateException("planted");
+            }
+        }
+
+        void run(String finalProtocol, Schedule.Timed... commands) {
+            ClusterSim.Plan plan = new ClusterSim.Plan(
+                    List.of(new QuorumFactory(), new InterceptedProtocol("faulty", new QuorumFactory(), this::call)),
+                    List.of(),
+                    Map.of("storage.log.bytes", "4096", "storage.segment.bytes", "4096"),
+                    Optional.of(left -> false));
+            List<Schedule.Timed> faults = new ArrayList<>(List.of(commands));
+            faults.add(at(400, new Fault.Restack("b", FAULTY)));
+            Schedule schedule = Schedule.quiet(seed, 3)
+                    .policy(View.Policy.MAJORITY)
+                    .settings(seed % 2 == 0 ? SOUND.settings() : Map.of())
+                    .load(new Schedule.Load(3_000, 10_000, 100, 1))
+                    .alsoFaults(faults);
+            SimResult result = ClusterSim.runOnce(plan, schedule, Trace.last(120), this);
+            result.orThrow("ProtocolExceptionTest, seed " + seed);
+
+            assertTrue(callsLeft < 0, "no exception, seed " + seed);
+            for (Process node : processes.values()) {
+                assertEquals(
+                        Group.State.ACTIVE,
+                        node.group().state(),
+                        "seed " + seed + ": " + node.group().stateDetail());
+                assertEquals(finalProtocol, node.group().stack().protocol(), "seed " + seed);
+            }
+            assertNothingIsLost(result.history());
+        }
+
+        /** The simulator's own rules allow losses after a forced change. */
+        private void assertNothingIsLost(History history) {
+            assertFalse(history.all(Event.Stood.class).isEmpty(), "the group was founded again, seed " + seed);
+            long acknowledged = 0;
+            Set<Long> lines = new HashSet<>();
+            for (Event event : history.events()) {
+                if (event instanceof Event.Settled settled && settled.outcome() instanceof Outcome.Done<?> done) {
+                    acknowledged = Math.max(acknowledged, done.receipt().index());
+                } else if (event instanceof Event.Began began
+                        && lines.add(began.view().line())) {
+                    assertTrue(began.view().index() > acknowledged, "entries are lost, seed " + seed);
+                }
+            }
         }
     }
 }

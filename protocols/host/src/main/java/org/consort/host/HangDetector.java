@@ -1,52 +1,74 @@
 package org.consort.host;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.Group.Condition;
 import org.consort.Group.State;
-import org.consort.host.epochs.GuardedProtocol;
+import org.consort.host.modules.InstalledProtocol;
+import org.consort.host.modules.ProtocolGuard;
+import org.consort.spi.protocol.ProtocolFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports a protocol that blocks the group's thread, which then can't report anything itself. One other thread checks, and any thread may read. */
+/** The watchdog of one member: reports a protocol that blocks the group's thread, and then gives up that thread. One thread checks, and any may read. */
 final class HangDetector {
 
     private static final Logger LOG = LoggerFactory.getLogger(HangDetector.class);
 
     static final long INTERVAL_NANOS = 1_000_000_000L;
-    private static final Duration LIMIT = Duration.ofMillis(2_500);
+
+    /** Samples are counted instead of time, because the whole process may have been paused. */
+    private static final int REPORT_SAMPLES = 3;
 
     private final String group;
-    private boolean wasInProtocol;
+    private final long abandonSamples;
+    private int samples;
+    private Optional<ProtocolFactory> stuck = Optional.empty();
+    private boolean isAbandoned;
     private volatile Optional<String> hang = Optional.empty();
 
-    HangDetector(String group) {
+    HangDetector(String group, long suspicionNanos) {
         this.group = group;
+        this.abandonSamples = Math.max(2 * REPORT_SAMPLES, suspicionNanos / INTERVAL_NANOS);
     }
 
-    /** Takes one sample. It takes two in a row to report a hang, because the whole process may have been paused. */
-    void check(Duration silence, Supplier<StackTraceElement[]> threadStack, Supplier<String> protocol) {
-        StackTraceElement[] stack = silence.compareTo(LIMIT) < 0 ? new StackTraceElement[0] : threadStack.get();
-        Optional<StackTraceElement> place = GuardedProtocol.locate(stack);
-        if (place.isEmpty()) {
-            clear();
-        } else if (wasInProtocol && hang.isEmpty()) {
-            String why = "the group's thread hangs in " + protocol.get() + ", at " + place.get()
-                    + ". If another member still runs, or the group is durable, restart this node";
-            Throwable trace = new Throwable("the stack of the group's thread");
-            trace.setStackTrace(stack);
-            LOG.error("CONSORT-H121 group={} {}", group, why, trace);
-            hang = Optional.of(why);
+    /** Takes one sample. */
+    void check(ProtocolGuard guard, Supplier<StackTraceElement[]> threadStack, Consumer<ProtocolFactory> abandon) {
+        if (samples < abandonSamples) {
+            stuck = guard.sample();
         }
-        wasInProtocol = place.isPresent();
+        if (stuck.isEmpty()) {
+            samples = 0;
+            hang = Optional.empty();
+        } else if (++samples == REPORT_SAMPLES) {
+            report(threadStack.get());
+        } else if (samples >= abandonSamples && !isAbandoned && guard.fence()) {
+            isAbandoned = true;
+            try {
+                abandon.accept(stuck.get());
+            } catch (UnsupportedOperationException e) {
+                hang = hang.map(why -> why + "; " + e.getMessage()
+                        + ". If another member runs, or the group is durable, restart this node");
+                LOG.error("CONSORT-H121 group={} {}", group, hang.orElseThrow());
+            }
+        }
     }
 
-    /** The thread runs again, or the member has ended. */
-    void clear() {
-        hang = Optional.empty();
+    private void report(StackTraceElement[] stack) {
+        String place = Stream.of(stack)
+                .filter(frame -> !frame.getClassName().matches("(java|jdk|sun)\\..*"))
+                .findFirst()
+                .map(frame -> ", at " + frame)
+                .orElse("");
+        String why = "the group's thread hangs in " + InstalledProtocol.describe(stuck.orElseThrow()) + place;
+        Throwable trace = new Throwable("the stack of the group's thread");
+        trace.setStackTrace(stack);
+        LOG.error("CONSORT-H121 group={} {}", group, why, trace);
+        hang = Optional.of(why);
     }
 
     /** The message for operators, while the thread hangs. */

@@ -84,7 +84,6 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     private final CompletableFuture<Void> filesClosed = new CompletableFuture<>();
 
     private final LeaveGrace grace;
-    private final HangDetector hangs;
 
     private final Map<String, Consumer<DirectMessage>> receivers = new ConcurrentHashMap<>();
     private final Messenger defaultSubject = new GroupMessenger(this, DEFAULT_SUBJECT);
@@ -92,6 +91,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     private final StackRequests stackRequests =
             new StackRequests(this::stateDetail, task -> callbacks().execute(task), this::future);
+    private volatile HangDetector hangs;
     private volatile boolean leaving;
     private volatile List<String> seeds;
 
@@ -105,7 +105,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         this.status = host.status();
         this.retained = new RetainedState(host);
         this.whenLeft = whenLeft;
-        this.hangs = new HangDetector(name());
+        this.hangs = new HangDetector(name(), host.settings().timing().suspicionNanos());
         this.ejections = host.settings().rejoinBackoff();
         this.left = callbacks().future();
         this.grace = new LeaveGrace(
@@ -134,18 +134,17 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
             new JoinReminder(this, host.environment(), System.err).begin();
         }
         var unused = status.joined().thenRun(() -> JvmWarmup.of(host.modules(), host.environment()));
-        if (host.environment().mayBlock()) {
-            checkForHang();
-        }
+
         openMember(List.of());
     }
 
-    private void checkForHang() {
-        local().ifPresentOrElse(
-                        of -> hangs.check(of.threadSilence(), of::threadStack, of::describeProtocol), hangs::clear);
-        if (status.state() != State.LEFT) {
-            host.environment().after(HangDetector.INTERVAL_NANOS, this::checkForHang);
-        }
+    private void checkForHang(LocalMember member, HangDetector detector) {
+        host.environment().after(HangDetector.INTERVAL_NANOS, () -> {
+            if (local == member) {
+                detector.check(member.context().guard(), member::threadStack, member::abandonThread);
+                checkForHang(member, detector);
+            }
+        });
     }
 
     /** The identity of a node's next member. Its incarnation is greater than {@code after}. */
@@ -198,6 +197,9 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     @Override
     public void began(LocalMember begun) {
         local = begun;
+        if (host.environment().mayBlock()) {
+            checkForHang(begun, hangs);
+        }
         if (leaving) {
             begun.leave();
         } else {
@@ -209,6 +211,10 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     public void ended(End end, String why, List<String> learned, long nowNanos) {
         status.ended(nowNanos);
         local = null;
+        if (hangs.hang().isPresent()) {
+            status.state(State.JOINING, why);
+        }
+        hangs = new HangDetector(name(), host.settings().timing().suspicionNanos());
         stackRequests.giveUp(why);
         switch (end) {
             case LEFT -> end(why);

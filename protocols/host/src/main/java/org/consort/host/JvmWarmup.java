@@ -19,6 +19,8 @@ import org.consort.host.epochs.ResolvedStack;
 import org.consort.host.member.PeerLoss;
 import org.consort.host.metrics.FlightRecorder;
 import org.consort.host.modules.GroupModules;
+import org.consort.host.modules.InstalledProtocol;
+import org.consort.host.modules.ProtocolGuard;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.runtime.Environment;
 import org.consort.host.wire.FrameKind;
@@ -102,7 +104,7 @@ final class JvmWarmup {
     static void load(ProtocolFactory factory, Environment environment) {
         environment.idly(0, () -> {
             try {
-                if (RUNS.get(factory.getClass()).get() == 0) {
+                if (RUNS.get(InstalledProtocol.unwrap(factory).getClass()).get() == 0) {
                     new JvmWarmup(factory).run();
                 }
             } catch (RuntimeException | LinkageError e) {
@@ -130,7 +132,7 @@ final class JvmWarmup {
 
     /** Warms up a protocol for a moment. Returns false if that was done often enough. A failure here only costs time later. */
     static boolean of(ProtocolFactory factory) {
-        int runs = RUNS.get(factory.getClass()).getAndIncrement();
+        int runs = RUNS.get(InstalledProtocol.unwrap(factory).getClass()).getAndIncrement();
         if (runs >= TIMES) {
             return false;
         }
@@ -148,6 +150,7 @@ final class JvmWarmup {
 
     /** A {@link LinkageError} is to be expected: a bundle that is updated during its warm-up can't load its classes any more. */
     private static void failed(ProtocolFactory factory, Throwable why) {
+        RUNS.get(InstalledProtocol.unwrap(factory).getClass()).set(TIMES);
         LOG.debug("protocol={} can't be warmed up", factory.type(), why);
     }
 
@@ -266,7 +269,7 @@ final class JvmWarmup {
         WarmupMember(int index) {
             this.index = index;
             this.id = view.members().get(index).id();
-            this.epochs = new Epochs(id, this);
+            this.epochs = new Epochs(id, this, new ProtocolGuard((factory, cause) -> {}));
         }
 
         /** All members end their epoch at the same index: nothing is in flight. */

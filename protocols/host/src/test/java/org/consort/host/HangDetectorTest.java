@@ -1,46 +1,125 @@
 package org.consort.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
-import java.util.stream.Stream;
+import java.lang.reflect.Proxy;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.consort.Group.State;
-import org.consort.host.epochs.Epochs;
-import org.consort.host.epochs.GuardedProtocol;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.host.modules.ProtocolGuard;
+import org.consort.spi.Settings;
+import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.protocol.ProtocolFactory;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
-/** A hang is blamed on the protocol only if the group's thread stays in the protocol's own code. */
+/** A hang is blamed on a protocol only if one of its calls neither returns nor delivers. */
 class HangDetectorTest {
 
-    private static final String GUARD = GuardedProtocol.class.getName();
-
-    private final HangDetector detector = new HangDetector("orders");
+    private final ProtocolGuard guard = new ProtocolGuard((factory, cause) -> {});
+    private final HangDetector detector = new HangDetector("orders", 0);
+    private Runnable host = () -> {};
+    private int abandoned;
 
     @Test
-    void two_samples_in_the_protocol_are_a_hang_until_the_thread_continues() {
-        assertEquals(State.ACTIVE, sample(3, "java.lang.Object", "acme.Orderer", GUARD));
-        assertEquals(State.BLOCKED, sample(4, "java.lang.Object", "acme.Orderer", GUARD));
-        assertTrue(detector.hang().orElseThrow().contains("in protocol 'acme', at acme.Orderer.run"));
-        assertEquals(State.ACTIVE, sample(0, "acme.Orderer", GUARD));
+    void a_hang_is_reported_until_the_call_returns() {
+        inProtocol(context -> {
+            assertEquals(State.ACTIVE, sample(3));
+            assertEquals(State.BLOCKED, sample(1));
+            assertTrue(detector.hang().orElseThrow().contains("in protocol 'acme'"));
+        });
+        assertEquals(State.ACTIVE, sample(10));
+        assertEquals(0, abandoned);
     }
 
     @Test
     void a_slow_model_is_not_the_fault_of_the_protocol() {
-        for (int seconds = 3; seconds < 6; seconds++) {
-            assertEquals(
-                    State.ACTIVE,
-                    sample(seconds, "shop.Model", Epochs.class.getName() + "$Epoch", "acme.Orderer", GUARD));
-        }
+        host = () -> assertEquals(State.ACTIVE, sample(5));
+        inProtocol(context -> context.install(null));
     }
 
-    private State sample(int silentSeconds, String... classes) {
-        detector.check(
-                Duration.ofSeconds(silentSeconds),
-                () -> Stream.of(classes)
-                        .map(type -> new StackTraceElement(type, "run", null, 1))
-                        .toArray(StackTraceElement[]::new),
-                () -> "protocol 'acme'");
+    @Test
+    void a_long_call_that_delivers_is_no_hang() {
+        inProtocol(context -> {
+            for (int index = 0; index < 5; index++) {
+                context.deliver(null, index);
+                assertEquals(State.ACTIVE, sample(1));
+            }
+        });
+    }
+
+    @Test
+    void an_endless_loop_that_sends_is_a_hang() {
+        host = () -> sample(1);
+        inProtocol(context -> {
+            for (int i = 0; i < 4; i++) {
+                context.send(null, null);
+            }
+        });
+        assertTrue(detector.hang().isPresent());
+    }
+
+    @Test
+    @Timeout(60)
+    void an_abandoned_thread_never_reaches_the_host_again() {
+        CompletableFuture<Void> hangs = new CompletableFuture<>();
+        CompletableFuture<Void> wakes = new CompletableFuture<>();
+        CompletableFuture<Void> reached = new CompletableFuture<>();
+        host = () -> reached.complete(null);
+        Thread thread = new Thread(() -> inProtocol(context -> {
+            hangs.complete(null);
+            wakes.join();
+            context.deliver(null, 1);
+        }));
+        thread.setDaemon(true);
+        thread.start();
+        hangs.join();
+        sample(10);
+        assertEquals(1, abandoned);
+
+        wakes.complete(null);
+        while (thread.isAlive() && LockSupport.getBlocker(thread) != guard) {
+            Thread.yield();
+        }
+        assertFalse(reached.isDone());
+    }
+
+    private State sample(int times) {
+        for (int i = 0; i < times; i++) {
+            detector.check(guard, () -> new StackTraceElement[0], factory -> abandoned++);
+        }
         return detector.correct(State.ACTIVE);
+    }
+
+    private void inProtocol(Consumer<ProtocolContext> code) {
+        var context = (ProtocolContext) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ProtocolContext.class}, (proxy, method, arguments) -> {
+                    host.run();
+                    return null;
+                });
+        guard.create(new Acme(code), new Settings("acme", Map.of()), new MemberId("a", 1), context);
+    }
+
+    private record Acme(Consumer<ProtocolContext> code) implements ProtocolFactory {
+        @Override
+        public String type() {
+            return "acme";
+        }
+
+        @Override
+        public void validate(Settings settings, View view) {}
+
+        @Override
+        public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
+            code.accept(context);
+            return new Sequencer.Factory().create(settings, self, context);
+        }
     }
 }

@@ -19,7 +19,7 @@ import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.View;
-import org.consort.host.epochs.GuardedProtocol;
+import org.consort.host.modules.InstalledProtocol;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Settings;
 import org.consort.spi.protocol.Protocol;
@@ -43,7 +43,8 @@ class ProtocolFailureTest {
     private RuntimeException exception = new IllegalStateException("planted");
 
     ProtocolFailureTest() {
-        cluster.protocols = List.of(new Sequencer.Factory(), new Faulty());
+        cluster.protocols =
+                List.of(new Sequencer.Factory(), new InstalledProtocol(new Faulty(), Faulty.class.getName()));
     }
 
     @ParameterizedTest
@@ -133,17 +134,57 @@ class ProtocolFailureTest {
         assertContinuesWith("sequencer", "before");
     }
 
-    /** The compiler does not notice a missing default method. */
+    @ParameterizedTest
+    @ValueSource(strings = {"validate", "isDurable", "create"})
+    void a_factory_that_throws_gets_the_change_refused(String faulty) {
+        cluster.startAll("a", "b", "c");
+        cluster.submit("a", "before");
+        fails = (node, method) -> method.equals(faulty);
+        assertRefused(FAULTY, Faulty.class.getName());
+        assertContinuesWith("sequencer", "before");
+    }
+
     @Test
-    void the_guard_passes_on_every_method() throws NoSuchMethodException {
-        for (Method method : Protocol.class.getMethods()) {
-            assertEquals(
-                    GuardedProtocol.class,
-                    GuardedProtocol.class
-                            .getMethod(method.getName(), method.getParameterTypes())
-                            .getDeclaringClass(),
-                    method.getName());
+    void a_protocol_that_has_failed_is_refused_until_it_is_updated() {
+        a_group_returns_to_its_previous_protocol("start");
+        assertRefused(FAULTY, "Update its bundle");
+        fails = (node, method) -> false;
+        cluster.groups.values().forEach(group -> cluster.replaced(ConsortNode.moduleAdded(group, new Faulty())));
+        var changed = cluster.group("a").changeStack(FAULTY);
+        cluster.network.await("the change", changed::isDone);
+        assertContinuesWith("faulty", "before");
+    }
+
+    @Test
+    void the_faulty_bundle_may_be_removed_before_the_force() {
+        foundOnFaulty();
+        fails = (node, method) -> true;
+        cluster.network.await("advice", () -> cluster.group("a").stateDetail().contains("PROTOCOL --force"));
+        cluster.groups.forEach((name, group) -> assertTrue(cluster.replaced(ConsortNode.moduleRemoving(
+                group, cluster.modules.get(name).protocols.remove(1)))));
+        cluster.network.run(60_000);
+        assertInstanceOf(Outcome.Done.class, force(SOUND));
+        assertContinuesWith("sequencer", "before");
+    }
+
+    /** The compiler does not notice a missing default method. */
+    @ParameterizedTest
+    @ValueSource(strings = {"GuardedProtocol", "GuardedContext", "InstalledProtocol"})
+    void a_wrapper_passes_on_every_method(String wrapper) throws ClassNotFoundException {
+        for (Method method :
+                Class.forName("org.consort.host.modules." + wrapper).getMethods()) {
+            assertFalse(method.isDefault(), method.getName());
         }
+    }
+
+    private void assertRefused(ProtocolStack stack, String why) {
+        var outcome = Outcome.of(cluster.group("a").changeStack(stack));
+        cluster.network.await("an outcome", outcome::isDone);
+        assertTrue(
+                assertInstanceOf(Outcome.NotExecuted.class, outcome.join())
+                        .toString()
+                        .contains(why),
+                outcome.join()::toString);
     }
 
     private Outcome<?> force(ProtocolStack stack) {
@@ -182,15 +223,23 @@ class ProtocolFailureTest {
         }
 
         @Override
-        public void validate(Settings settings, View view) {}
+        public void validate(Settings settings, View view) {
+            enter("", "validate");
+        }
+
+        @Override
+        public boolean isDurable(Settings settings) {
+            enter("", "isDurable");
+            return false;
+        }
 
         @Override
         public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
-            enter(self, "create");
+            enter(self.name(), "create");
             Protocol sound = new Sequencer.Factory().create(settings, self, context);
             return (Protocol) Proxy.newProxyInstance(
                     Protocol.class.getClassLoader(), new Class<?>[] {Protocol.class}, (proxy, method, arguments) -> {
-                        enter(self, method.getName());
+                        enter(self.name(), method.getName());
                         try {
                             return method.invoke(sound, arguments);
                         } catch (InvocationTargetException e) {
@@ -199,8 +248,8 @@ class ProtocolFailureTest {
                     });
         }
 
-        private void enter(MemberId self, String method) {
-            if (fails.test(self.name(), method)) {
+        private void enter(String node, String method) {
+            if (fails.test(node, method)) {
                 throw exception;
             }
         }

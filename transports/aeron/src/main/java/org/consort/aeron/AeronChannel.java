@@ -21,6 +21,7 @@ import org.consort.spi.transport.ChannelRequest;
 final class AeronChannel extends GroupChannel implements AeronLinkEventLoop.Part {
 
     private final TransportContext context;
+    private final EventLoops loops;
     private final AeronLinkEventLoop loop;
     private final Listening at;
     private final List<AeronInboundLink> incoming = new ArrayList<>();
@@ -38,6 +39,7 @@ final class AeronChannel extends GroupChannel implements AeronLinkEventLoop.Part
             ChannelRequest request,
             ChannelHandler handler,
             TransportContext context,
+            EventLoops loops,
             AeronLinkEventLoop loop,
             Listening at) {
         super(
@@ -45,6 +47,7 @@ final class AeronChannel extends GroupChannel implements AeronLinkEventLoop.Part
                 handler,
                 new ChannelContext(loop, context.settings().links(), context.counters(), context.channels()));
         this.context = context;
+        this.loops = loops;
         this.loop = loop;
         this.at = at;
     }
@@ -52,6 +55,11 @@ final class AeronChannel extends GroupChannel implements AeronLinkEventLoop.Part
     @Override
     protected void beginning() {
         loop.add(this);
+    }
+
+    @Override
+    protected void retireLoop() {
+        loops.retire(loop);
     }
 
     @Override

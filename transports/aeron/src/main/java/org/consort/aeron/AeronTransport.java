@@ -83,7 +83,7 @@ final class AeronTransport implements Transport {
     public Channel open(ChannelRequest request, ChannelHandler handler) {
         return channels.open(request, address, () -> {
             AeronLinkEventLoop loop = loops.take();
-            AeronChannel channel = new AeronChannel(request, handler, context, loop, listening);
+            AeronChannel channel = new AeronChannel(request, handler, context, loops, loop, listening);
             channel.gone().thenRun(() -> loops.giveBack(loop));
             return channel;
         });

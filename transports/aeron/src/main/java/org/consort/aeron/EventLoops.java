@@ -61,6 +61,12 @@ final class EventLoops {
         groups.merge(loop, -1, Integer::sum);
     }
 
+    /** Forgets a loop whose thread hangs. The media driver releases its streams after a timeout. */
+    synchronized void retire(AeronLinkEventLoop hung) {
+        threads.remove(loops.indexOf(hung));
+        loops.remove(hung);
+    }
+
     /** True if the caller is on one of these threads. */
     synchronized boolean onOne() {
         return threads.contains(Thread.currentThread());

@@ -111,6 +111,17 @@ public final class ChannelRegistry<C extends GroupChannel> {
         channel.gone().thenRun(() -> leaving.remove(channel));
     }
 
+    /** Forgets all channels on the event loop of this one, and returns those that were open. */
+    synchronized List<GroupChannel> abandon(GroupChannel hung) {
+        hung.retireLoop();
+        leaving.removeIf(channel -> channel.loop().equals(hung.loop()));
+        List<GroupChannel> lost = new ArrayList<>(groups.values());
+        lost.removeIf(channel -> !channel.loop().equals(hung.loop()));
+        groups.values().removeAll(lost);
+        lost.forEach(GroupChannel::stop);
+        return lost;
+    }
+
     /** Refuses new channels from now on. Returns false if it did so already. */
     public synchronized boolean close() {
         boolean first = !closed;

@@ -17,6 +17,9 @@ final class EventLoopThread implements GroupThread {
         void burstEnd();
 
         void deadline(long nowNanos);
+
+        /** Runs on another thread. */
+        void abandon();
     }
 
     private final LinkEventLoop loop;
@@ -46,6 +49,11 @@ final class EventLoopThread implements GroupThread {
             work.run(task);
             touched();
         });
+    }
+
+    @Override
+    public void abandon() {
+        work.abandon();
     }
 
     /** Rejects new tasks from now on: a task that submits itself again would keep the loop from ending. Callable from any thread. */

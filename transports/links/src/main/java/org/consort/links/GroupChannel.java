@@ -75,6 +75,11 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
         public void deadline(long nowNanos) {
             up.deadline(nowNanos);
         }
+
+        @Override
+        public void abandon() {
+            context.channels().abandon(GroupChannel.this).forEach(lost -> lost.up.threadLost());
+        }
     }
 
     /**
@@ -89,6 +94,9 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
      * Callable from any thread.
      */
     protected abstract byte[] frameReport(CrashReport report);
+
+    /** No later channel may get this channel's event loop, and closing the transport must not wait for it. Runs on another thread. */
+    protected abstract void retireLoop();
 
     /** Runs first on the channel's thread, right before the handler's first call. */
     protected void beginning() {}

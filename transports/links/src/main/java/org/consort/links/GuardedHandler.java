@@ -155,4 +155,9 @@ final class GuardedHandler implements ChannelHandler {
     public void deadline(long nowNanos) {
         call(() -> handler.deadline(nowNanos));
     }
+
+    @Override
+    public void threadLost() {
+        call(handler::threadLost);
+    }
 }

@@ -110,6 +110,9 @@ class ReconnectorTest {
 
     private static final class NoWork implements EventLoopThread.Work {
         @Override
+        public void abandon() {}
+
+        @Override
         public void run(Runnable task) {}
 
         @Override

@@ -24,21 +24,23 @@ final class EventLoops {
     private static final Logger LOG = LoggerFactory.getLogger(EventLoops.class);
     private static final long END_MILLIS = 5000;
 
+    private final TcpSettings settings;
+    private final String name;
     private final EventLoop listening;
     private final List<EventLoop> loops = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private final Map<EventLoop, Integer> groups = new HashMap<>();
 
     EventLoops(TcpSettings settings, String name) {
-        listening = loop(settings, name + "-listen");
+        this.settings = settings;
+        this.name = name;
+        listening = loop(name + "-listen");
         for (int i = 0; i < settings.loops(); i++) {
-            EventLoop loop = loop(settings, name + "-loop-" + i);
-            loops.add(loop);
-            groups.put(loop, 0);
+            loops.add(loop(name + "-loop-" + i));
         }
     }
 
-    private EventLoop loop(TcpSettings settings, String name) {
+    private EventLoop loop(String name) {
         ThreadFactory factory = task -> thread(task, name);
         return settings.io().newLoop(factory);
     }
@@ -70,8 +72,15 @@ final class EventLoops {
         groups.merge(loop, -1, Integer::sum);
     }
 
+    /** Replaces a loop whose thread hangs. Its connections stay open. */
+    synchronized void replace(EventLoop hung) {
+        int index = loops.indexOf(hung);
+        threads.removeIf(hung::inEventLoop);
+        loops.set(index, loop(name + "-loop-" + index));
+    }
+
     /** True if the caller is on one of these threads. */
-    boolean onOne() {
+    synchronized boolean onOne() {
         return listening.inEventLoop() || loops.stream().anyMatch(EventLoop::inEventLoop);
     }
 

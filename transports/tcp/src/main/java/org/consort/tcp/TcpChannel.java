@@ -19,6 +19,7 @@ import org.consort.spi.transport.ChannelRequest;
 final class TcpChannel extends GroupChannel {
 
     private final TransportContext context;
+    private final EventLoops loops;
     private final EventLoop events;
     private final String address;
     private int inboundLinks;
@@ -32,6 +33,7 @@ final class TcpChannel extends GroupChannel {
             ChannelRequest request,
             ChannelHandler handler,
             TransportContext context,
+            EventLoops loops,
             EventLoop events,
             String address) {
         super(
@@ -43,6 +45,7 @@ final class TcpChannel extends GroupChannel {
                         context.counters(),
                         context.channels()));
         this.context = context;
+        this.loops = loops;
         this.events = events;
         this.address = address;
     }
@@ -70,6 +73,11 @@ final class TcpChannel extends GroupChannel {
                 .request(context.tls()
                         .map(tls -> SignedCrashReport.sign(tls.identity(), plain))
                         .orElse(plain));
+    }
+
+    @Override
+    protected void retireLoop() {
+        loops.replace(events);
     }
 
     /** Adds a link that another member dialled. Its request has been checked, and its connection is on this event loop now. */

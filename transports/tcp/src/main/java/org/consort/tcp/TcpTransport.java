@@ -90,7 +90,7 @@ final class TcpTransport implements Transport {
         context.tls().ifPresent(tls -> tls.requireName(request.self()));
         return channels.open(request, address, () -> {
             EventLoop loop = loops.take();
-            TcpChannel channel = new TcpChannel(request, handler, context, loop, address);
+            TcpChannel channel = new TcpChannel(request, handler, context, loops, loop, address);
             channel.gone().thenRun(() -> loops.giveBack(loop));
             return channel;
         });

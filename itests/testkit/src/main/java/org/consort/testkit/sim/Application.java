@@ -24,6 +24,11 @@ public interface Application {
         return false;
     }
 
+    /** Whether the test makes a protocol throw exceptions on purpose. Otherwise each one is a violation. */
+    default boolean injectsProtocolFailures() {
+        return false;
+    }
+
     /** All nodes are in the group. The times of the schedule count from now. */
     default void founded(VirtualClock clock) {}
 

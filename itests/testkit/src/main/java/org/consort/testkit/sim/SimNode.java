@@ -175,7 +175,9 @@ final class SimNode {
                 // An incarnation that ends like this has failed: whatever the cause, the others must not hide it.
                 sim.fail(known + " is out of the group permanently: " + group.stateDetail());
             }
-            if (!out && !"0".equals(group.statistics().get("protocol.failures"))) {
+            if (!out
+                    && !sim.application().injectsProtocolFailures()
+                    && !"0".equals(group.statistics().get("protocol.failures"))) {
                 // The node would rejoin, which must not hide the protocol's bug.
                 sim.fail("the protocol of " + known + " threw an exception (CONSORT-H104): " + group.stateDetail());
             }

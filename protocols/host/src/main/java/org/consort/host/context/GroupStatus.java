@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.consort.Group;
 import org.consort.Group.Condition;
 import org.consort.Group.State;
@@ -51,13 +52,18 @@ public final class GroupStatus {
         }
     }
 
-    /** A protocol of this type threw an exception, which ended this node's member. */
-    public record ProtocolFailure(String type, String message) {}
+    /**
+     * A protocol of this type has ended this node's member, with an exception or a hang.
+     *
+     * @param isLogUnreadable whether it did so although it only had to read its log
+     */
+    public record ProtocolFailure(String type, String message, boolean isLogUnreadable) {}
 
     private final String name;
     private final Callbacks callbacks;
     private final GroupCounters counters;
     private final Listeners listeners = new Listeners();
+    private final Map<String, ProtocolFailure> failures = new ConcurrentHashMap<>();
     private final BlockedClock blocked;
     private final CompletableFuture<View> joined;
     private volatile Status status = new Status(State.JOINING, "the node has just started looking for the group");
@@ -182,6 +188,7 @@ public final class GroupStatus {
         }
         epoch = inEpoch;
         stack = on;
+        failures.remove(on.protocol());
         view = first;
         protocolFailure = Optional.empty();
         status = new Status(State.ACTIVE, "");
@@ -201,6 +208,7 @@ public final class GroupStatus {
             previousProtocol = Optional.of(stack);
         }
         stack = on;
+        failures.remove(on.protocol());
         epoch = begun;
         statistics(ofProtocol);
         ProtocolStack shown = GroupSecurity.outer(on);
@@ -217,10 +225,17 @@ public final class GroupStatus {
     /** The failure is part of the status until this node is a member again. */
     public void protocolFailed(ProtocolFailure failure) {
         protocolFailure = Optional.of(failure);
+        failures.put(failure.type(), failure);
     }
 
-    public Optional<ProtocolFailure> protocolFailure() {
-        return protocolFailure;
+    /** The last failure of this protocol, unless it has run or was updated since. */
+    public Optional<ProtocolFailure> failureOf(String protocol) {
+        return Optional.ofNullable(failures.get(protocol));
+    }
+
+    /** Another version of this protocol is installed. Returns true if the one before had failed. Any thread. */
+    public boolean forgetFailure(String protocol) {
+        return failures.remove(protocol) != null;
     }
 
     /** Name of the transport that the group runs on, or on which this node looks for it. */

@@ -11,11 +11,13 @@ import org.consort.MemberId;
 import org.consort.VoterId;
 import org.consort.host.metrics.GroupCounters;
 import org.consort.host.modules.GroupModules;
+import org.consort.host.modules.ProtocolGuard;
 import org.consort.host.network.MemberExecutor;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.Environment;
 import org.consort.host.security.GroupSecurity;
+import org.consort.spi.protocol.ProtocolFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +51,7 @@ public final class MemberContext {
         RENEWED,
         /** Its state can't be trusted, or it blocks the other members. */
         FAILED,
-        /** Its protocol threw an exception. Its state is intact, and only in memory. */
+        /** Its protocol threw an exception, or hangs. Its state is intact. */
         PROTOCOL_FAILED,
         /** A model ejected it, so that it starts again with the group's state. */
         EJECTED,
@@ -67,12 +69,16 @@ public final class MemberContext {
 
         /** See {@link MemberContext#statusChanged}. */
         void statusChanged();
+
+        /** A protocol has thrown an exception. */
+        void protocolThrew(ProtocolFactory factory, Throwable cause);
     }
 
     private final GroupContext group;
     private volatile Member introduction;
     private final MemberExecutor executor;
     private final Lifecycle lifecycle;
+    private final ProtocolGuard guard;
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private final AtomicBoolean distrusted = new AtomicBoolean();
     private volatile Phase phase = Phase.JOINING;
@@ -87,6 +93,7 @@ public final class MemberContext {
         this.executor =
                 new MemberExecutor(path.channel.thread(), task -> guarded("a task on the group's thread", task));
         this.lifecycle = lifecycle;
+        this.guard = new ProtocolGuard(lifecycle::protocolThrew);
     }
 
     // ---- identity, time and thread
@@ -121,6 +128,11 @@ public final class MemberContext {
     /** Monotonic time in nanoseconds. Any thread. */
     public long now() {
         return executor.nowNanos();
+    }
+
+    /** All calls of protocols go through it. */
+    public ProtocolGuard guard() {
+        return guard;
     }
 
     public MemberExecutor executor() {

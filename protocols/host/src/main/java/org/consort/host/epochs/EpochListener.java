@@ -11,7 +11,6 @@ import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
-import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.protocol.VoterSet;
 import org.consort.spi.transport.Channel;
@@ -70,7 +69,4 @@ public interface EpochListener {
     default Optional<EpochLog> openLog(ResolvedStack stack, Protocol machine, boolean continues) {
         return Optional.empty();
     }
-
-    /** A call of a protocol has ended with an exception, which is rethrown next. It may come from a model that the protocol has called. */
-    default void protocolThrew(ProtocolFactory factory, Throwable cause) {}
 }

@@ -1,13 +1,17 @@
 package org.consort.host.epochs;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.function.Consumer;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.host.modules.GuardedProtocol;
+import org.consort.host.modules.ProtocolGuard;
 import org.consort.host.modules.ProtocolStandIn;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.runtime.InvariantViolation;
@@ -52,12 +56,7 @@ public final class Epochs {
         }
 
         void create() {
-            Protocol made = stack.factory().create(stack.settings(), self, this);
-            machine = made instanceof ProtocolStandIn.Machine ? made : new GuardedProtocol(made, this::threw);
-        }
-
-        void threw(Throwable cause) {
-            listener.protocolThrew(stack.factory(), cause);
+            machine = guard.create(stack.factory(), stack.settings(), self, this);
         }
 
         Protocol machine() {
@@ -187,15 +186,21 @@ public final class Epochs {
 
     private final MemberId self;
     private final EpochListener listener;
+    private final ProtocolGuard guard;
     private final Frame frame = new Frame();
     private final List<Epoch> retired = new ArrayList<>();
+
+    /** Closed at the end of the burst: no protocol is called while an entry is being applied. */
+    private final Queue<Protocol> dropped = new ArrayDeque<>();
+
     private @Nullable Epoch current;
     private @Nullable Epoch prepared;
     private VoterSet voters = VoterSet.NONE;
 
-    public Epochs(MemberId self, EpochListener listener) {
+    public Epochs(MemberId self, EpochListener listener, ProtocolGuard guard) {
         this.self = self;
         this.listener = listener;
+        this.guard = guard;
     }
 
     /** The fixed voters after the last entry that was delivered. */
@@ -220,12 +225,7 @@ public final class Epochs {
 
     private void start(Epoch epoch, EpochStart epochStart, boolean continues, long nowNanos) {
         if (epoch.machine == null) {
-            try {
-                epoch.create();
-            } catch (Exception | Error e) {
-                epoch.threw(e);
-                throw e;
-            }
+            epoch.create();
         }
         epoch.epochLog =
                 listener.openLog(epoch.stack, epoch.machine(), continues).orElse(null);
@@ -243,7 +243,7 @@ public final class Epochs {
     public void prepare(ResolvedStack stack, View view) {
         dropPrepared();
         Epoch next = make(stack, current().number + 1, view);
-        next.create();
+        next.machine = guard.prepare(stack.factory(), stack.settings(), self, next);
         prepared = next;
     }
 
@@ -257,7 +257,13 @@ public final class Epochs {
         Epoch idle = prepared;
         prepared = null;
         if (idle != null) {
-            idle.machine().close();
+            dropped.add(idle.machine());
+        }
+    }
+
+    private void closeDropped() {
+        while (!dropped.isEmpty()) {
+            dropped.remove().close();
         }
     }
 
@@ -303,7 +309,6 @@ public final class Epochs {
     public void resume(ResolvedStack stack, View view, long nowNanos) {
         Epoch standing = current();
         Epoch made = make(stack, standing.number, view);
-        // If this fails, the stand-in waits for another version.
         made.create();
         EpochStart epochStart = ((ProtocolStandIn.Machine) standing.machine()).handOver();
         current = made;
@@ -321,6 +326,7 @@ public final class Epochs {
     /** Whether there is a machine of this version, for any epoch. */
     public boolean uses(ProtocolFactory factory) {
         return isRunning(factory)
+                || !dropped.isEmpty()
                 || prepared != null && prepared.stack.factory() == factory
                 || retired.stream().anyMatch(epoch -> epoch.stack.factory() == factory);
     }
@@ -340,11 +346,6 @@ public final class Epochs {
     public Protocol machine() {
         Epoch now = current;
         return now == null ? null : now.machine;
-    }
-
-    /** The factory of the current machine, if there is one. */
-    public Optional<ProtocolFactory> factory() {
-        return Optional.ofNullable(current).map(epoch -> epoch.stack.factory());
     }
 
     /** The current epoch; 0 if there is none. */
@@ -382,6 +383,7 @@ public final class Epochs {
 
     /** Ends the burst in all machines. */
     public void burstEnd(long nowNanos) {
+        closeDropped();
         for (Epoch old : retired) {
             old.machine().burstEnd(nowNanos);
         }
@@ -487,6 +489,7 @@ public final class Epochs {
     public void close() {
         closeRetired();
         dropPrepared();
+        closeDropped();
         Epoch now = current;
         current = null;
         if (now != null && now.machine != null) {

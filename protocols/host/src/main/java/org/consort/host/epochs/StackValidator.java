@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.consort.ProtocolStack;
 import org.consort.View;
+import org.consort.host.context.GroupStatus.ProtocolFailure;
+import org.consort.host.context.MemberContext;
 import org.consort.host.modules.GroupModules;
 import org.consort.host.modules.ProtocolStandIn;
 import org.consort.host.network.NetworkPath;
@@ -18,10 +20,12 @@ public final class StackValidator {
     /** The largest number of wrong letters that still counts as a typing error. */
     private static final int MISTYPED = 2;
 
+    private final MemberContext context;
     private final GroupModules modules;
 
-    public StackValidator(GroupModules modules) {
-        this.modules = modules;
+    public StackValidator(MemberContext context) {
+        this.context = context;
+        this.modules = context.modules();
     }
 
     /** Resolves a stack, if its protocol is installed here. */
@@ -33,16 +37,23 @@ public final class StackValidator {
     /**
      * Why a group that runs on one stack in this view can't continue with another one at this node; empty if it can.
      *
+     * @param hasLog whether this node has a log on disk
      * @param isVoted false if the change is forced, and so is not written to the old log
      */
-    public Optional<String> refusal(ProtocolStack wanted, View view, ResolvedStack present, boolean isVoted) {
+    public Optional<String> refusal(
+            ProtocolStack wanted, View view, ResolvedStack present, boolean hasLog, boolean isVoted) {
         Optional<ResolvedStack> found = stack(wanted, present.path());
         if (found.isEmpty() || modules.isGivenUp(wanted.protocol())) {
             return Optional.of(notInstalled(wanted.protocol()));
         }
+        Optional<ProtocolFailure> failure = context.status().failureOf(wanted.protocol());
+        if (isVoted && failure.isPresent()) {
+            // The proposal that made it hang may still be open.
+            return Optional.of(failure.get().message() + ". Update its bundle, or restart that node");
+        }
         try {
-            found.get().factory().validate(found.get().settings(), view);
-            boolean deletesLog = present.factory().isDurable(present.settings()) && !isDurable(found.get(), present);
+            context.guard().validate(found.get().factory(), found.get().settings(), view);
+            boolean deletesLog = hasLog && !present.isInMemory() && !isDurable(found.get(), present);
             return deletesLog && !(isVoted && isExplicit(found.get(), present))
                     ? Optional.of("the group's log is on disk, and this stack would delete it. To keep the log, use the"
                             + " settings " + new TreeMap<>(present.settings().values()) + ". To give it up, first"

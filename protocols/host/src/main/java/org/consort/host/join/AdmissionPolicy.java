@@ -129,7 +129,7 @@ public final class AdmissionPolicy implements MembershipListener {
                 view.nextOrdinal() + 1,
                 members);
         try {
-            state.stack().factory().validate(state.stack().settings(), next);
+            context.guard().validate(state.stack().factory(), state.stack().settings(), next);
             return Optional.empty();
         } catch (IllegalArgumentException e) {
             return Optional.of("the protocol can't run with another member: " + e.getMessage());

@@ -83,10 +83,7 @@ final class RetainedStateRestart {
     }
 
     private boolean hasProtocolFailed() {
-        return context.status()
-                .protocolFailure()
-                .filter(failure -> failure.type().equals(state.retained().protocol()))
-                .isPresent();
+        return context.status().failureOf(state.retained().protocol()).isPresent();
     }
 
     /** The stack with another protocol that is to continue: the operator's choice, or else the one before a protocol that has failed. */
@@ -98,8 +95,9 @@ final class RetainedStateRestart {
         }
         return context.status()
                 .stackBefore(protocol)
-                .filter(stack ->
-                        hasProtocolFailed() && context.modules().protocolTypes().contains(stack.protocol()));
+                .filter(stack -> hasProtocolFailed()
+                        && context.status().failureOf(stack.protocol()).isEmpty()
+                        && !context.modules().isAway(stack.protocol()));
     }
 
     /** Replaces the protocol of the restored state. If that is not possible, returns the reason and changes nothing. */

@@ -2,11 +2,14 @@ package org.consort.host.member;
 
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -52,6 +55,7 @@ import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.metrics.PauseMeter;
 import org.consort.host.models.GroupModels;
 import org.consort.host.models.MemberModels;
+import org.consort.host.modules.InstalledProtocol;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.network.TransportAddress;
 import org.consort.host.ordering.Backpressure;
@@ -195,6 +199,7 @@ public final class LocalMember {
     final FrameDispatcher frames;
     final DutyCycle dutyCycle;
 
+    private final Queue<Runnable> closingSteps = new ArrayDeque<>();
     private Optional<ProtocolFailure> protocolFailure = Optional.empty();
 
     /** @param learned addresses at which earlier incarnations have met the group */
@@ -227,7 +232,7 @@ public final class LocalMember {
                 context.name(),
                 host.environment().dataDirectory(),
                 host.executors().records());
-        epochs = new Epochs(context.self(), upcalls);
+        epochs = new Epochs(context.self(), upcalls, context.guard());
         pacer = new SubmissionPacer(3 * timing.heartbeatNanos());
         driver = new ProtocolDriver(context, epochs, peers, detector, submissions, pacer);
         state = new GroupState(
@@ -468,9 +473,17 @@ public final class LocalMember {
         return dutyCycle.thread().getStackTrace();
     }
 
-    /** Names the running protocol and its bundle. Any thread, while the group's thread hangs. */
-    public String describeProtocol() {
-        return epochs.factory().map(context.modules()::describe).orElse("the protocol");
+    /** Gives up the group's thread, which is fenced in this protocol. The transport then calls {@link #threadLost}. Watchdog. */
+    public void abandonThread(ProtocolFactory hung) {
+        blame(hung, "it does not return");
+        context.executor().abandonThread();
+    }
+
+    /** Ends this member in place of its thread, or completes the end in which that thread hangs. Watchdog. */
+    void threadLost(String why) {
+        context.guard().close();
+        finish(protocolFailure.isPresent() || applier.isApplying() ? End.FAILED : End.RENEWED, why);
+        runClosingSteps();
     }
 
     /** Adds this member's statistics, by name. Any thread. */
@@ -518,16 +531,42 @@ public final class LocalMember {
         context.enter(Phase.OVER);
         LOG.info("group={} member={} ends={} why=\"{}\"", context.name(), context.self(), end, why);
         context.executors().callbacks().execute(submissions.close(why));
-        closeParts(why);
-        divergenceRecorder.close(end);
-        crashReports.close(hasLeft);
-        paths.close();
         Runnable last = () -> stopModels(end, why, addresses, now);
-        if (restoring) {
-            // The machines of the next incarnation are created when nothing works on these any more.
-            context.executors().transfer().execute(last);
-        } else {
-            last.run();
+        Collections.addAll(
+                closingSteps,
+                joiner::close,
+                sponsor::close,
+                retention::close,
+                () -> stackChange.giveUp(why),
+                () -> reads.close(why),
+                () -> direct.close(why),
+                forcedChange::close,
+                driver::close,
+                epochs::close,
+                recovery::close,
+                storage::close,
+                protocolUpdate::close,
+                transportUpdate::close,
+                () -> divergenceRecorder.close(end),
+                () -> crashReports.close(hasLeft),
+                paths::close,
+                // The machines of the next incarnation are created when nothing works on these any more.
+                restoring ? () -> context.executors().transfer().execute(last) : last);
+        runClosingSteps();
+    }
+
+    /** Neither an exception nor a hang in one step keeps the others from running. */
+    private void runClosingSteps() {
+        while (!closingSteps.isEmpty()) {
+            try {
+                closingSteps.remove().run();
+            } catch (Exception | Error e) {
+                LOG.error(
+                        "CONSORT-H107 group={} member={} failed to shut down cleanly",
+                        context.name(),
+                        context.self(),
+                        e);
+            }
         }
     }
 
@@ -542,7 +581,7 @@ public final class LocalMember {
         if (context.phase() == Phase.MEMBER
                 && !context.isEjected()
                 && (end == End.RENEWED || end == End.EXCLUDED || end == End.PROTOCOL_FAILED)) {
-            state.retained().retainAsFallback(state);
+            state.retained().retainAsFallback(state, protocolFailure.isPresent());
         }
         if (end == End.DIVERGED || end == End.EJECTED) {
             state.retained().requireFullTransfer();
@@ -582,27 +621,20 @@ public final class LocalMember {
         return false;
     }
 
-    private void closeParts(String why) {
-        joiner.close();
-        sponsor.close();
-        retention.close();
-        stackChange.giveUp(why);
-        reads.close(why);
-        direct.close(why);
-        forcedChange.close();
-        driver.close();
-        epochs.close();
-        recovery.close();
-        storage.close();
-        protocolUpdate.close();
-        transportUpdate.close();
+    private void blame(ProtocolFactory factory, String why) {
+        if (context.phase() != Phase.OVER && protocolFailure.isEmpty() && !applier.isApplying()) {
+            String message = InstalledProtocol.describe(factory) + " has failed";
+            protocolFailure = Optional.of(new ProtocolFailure(factory.type(), message, recovery.hasProtocolFailed()));
+            context.counters().add(Count.PROTOCOL_FAILURES);
+            LOG.error("CONSORT-H119 group={} member={} {}: {}", context.name(), context.self(), message, why);
+            // In case that somebody catches the exception.
+            context.execute(() -> finish(End.FAILED, why));
+        }
     }
 
-    /** A protocol's bug may strike all members at once, so a state that is only in memory has to outlive the member. */
+    /** A protocol's bug may strike all members at once, so the state has to outlive the member. */
     private End failed() {
-        return protocolFailure.isPresent() && !applier.isApplying() && !state.isDurable()
-                ? End.PROTOCOL_FAILED
-                : End.FAILED;
+        return protocolFailure.isPresent() && !applier.isApplying() ? End.PROTOCOL_FAILED : End.FAILED;
     }
 
     private End excluded() {
@@ -623,6 +655,7 @@ public final class LocalMember {
                 recovery.advance();
                 stackChange.advance(now);
                 stackChange.sendAnswer();
+                votes.flush();
                 driver.reportPeers(now);
                 if (context.phase() == Phase.MEMBER
                         && submissions.hasWaiting()
@@ -785,23 +818,13 @@ public final class LocalMember {
                 divergence.block(block, firstIndex);
             }
             stackChange.endEpochIfDecided();
+            votes.flush();
         }
 
         @Override
         public void protocolThrew(ProtocolFactory factory, Throwable cause) {
-            if (context.phase() == Phase.MEMBER
-                    && protocolFailure.isEmpty()
-                    && !applier.isApplying()
-                    && !(cause instanceof OutOfMemoryError)) {
-                String message = context.modules().describe(factory) + " has failed";
-                protocolFailure = Optional.of(new ProtocolFailure(factory.type(), message));
-                context.counters().add(Count.PROTOCOL_FAILURES);
-                LOG.error(
-                        "CONSORT-H119 group={} member={} {}: {}",
-                        context.name(),
-                        context.self(),
-                        message,
-                        cause.toString());
+            if (!(cause instanceof OutOfMemoryError)) {
+                blame(factory, cause.toString());
             }
         }
 

@@ -181,6 +181,19 @@ public final class MemberChannelHandler implements ChannelHandler {
         handle("a deadline", to -> to.dutyCycle.deadline(nowNanos));
     }
 
+    @Override
+    public void threadLost() {
+        String why = "a thread of transport '" + own.transport() + "' hangs, and was replaced";
+        LocalMember of = local;
+        if (of == null) {
+            owner.ended(End.RENEWED, why, List.copyOf(learned), 0);
+        } else if (path != null && of.context().executor().isOn(path.channel.thread())) {
+            of.threadLost(why);
+        } else {
+            of.context().execute(() -> of.context().finish(End.RENEWED, why));
+        }
+    }
+
     /** An event for a member. */
     private interface Event {
         void to(LocalMember local);

@@ -83,7 +83,7 @@ public final class Membership {
                 context.settings().staticMembers(),
                 ordinal + 1,
                 List.of(new Member(ordinal, self.id(), self.addresses(), self.properties())));
-        state.stack().factory().validate(state.stack().settings(), view);
+        context.guard().validate(state.stack().factory(), state.stack().settings(), view);
         LOG.info("group={} member={} founds line={}", context.name(), context.self(), Long.toHexString(line));
         applier.lineage().found(view);
         applier.levels().found(applier.models().versions());
@@ -252,7 +252,7 @@ public final class Membership {
             state.setStack(next, named.transport());
             return;
         }
-        next.factory().validate(next.settings(), state.view());
+        context.guard().validate(next.factory(), next.settings(), state.view());
         state.setStack(next, named.transport());
         state.stalled("");
         epochs.resume(next, state.view(), nowNanos);

@@ -119,11 +119,6 @@ public final class GroupModules {
                 : Optional.ofNullable(seen.get(type)).map(wire -> new ProtocolStandIn(type, wire));
     }
 
-    /** Names a protocol and its bundle, for operators. */
-    public String describe(ProtocolFactory factory) {
-        return "protocol '" + factory.type() + "' (" + registry.origin(factory) + ")";
-    }
-
     /** The types of the protocols that are installed now, or are expected to come back; sorted. */
     public List<String> protocolTypes() {
         Set<String> all = new TreeSet<>(seen.keySet());

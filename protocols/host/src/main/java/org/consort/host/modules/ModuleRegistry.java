@@ -43,11 +43,6 @@ public interface ModuleRegistry {
                 .toList();
     }
 
-    /** Where a module comes from, for operators. */
-    default String origin(Object module) {
-        return "class " + module.getClass().getName();
-    }
-
     /** The models installed now. */
     List<ModelFactory> abstractions();
 

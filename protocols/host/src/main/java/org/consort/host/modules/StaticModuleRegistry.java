@@ -28,7 +28,11 @@ public final class StaticModuleRegistry implements ModuleRegistry {
     public StaticModuleRegistry(NodeSettings node, HostModules modules) {
         this.node = node;
         modules.transports().forEach(factory -> factories.put(factory.type(), factory));
-        modules.protocols().forEach(factory -> protocols.put(factory.type(), factory));
+        modules.protocols()
+                .forEach(factory -> protocols.put(
+                        factory.type(),
+                        new InstalledProtocol(
+                                factory, "class " + factory.getClass().getName())));
         this.abstractions = List.copyOf(modules.abstractions());
         node.transports().keySet().forEach(this::factory);
     }

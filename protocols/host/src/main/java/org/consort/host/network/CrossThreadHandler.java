@@ -285,4 +285,10 @@ public final class CrossThreadHandler implements ChannelHandler {
     public void deadline(long nowNanos) {
         hand(() -> handler.deadline(nowNanos));
     }
+
+    /** Not handed over, because the member's thread may be the lost one. */
+    @Override
+    public void threadLost() {
+        handler.threadLost();
+    }
 }

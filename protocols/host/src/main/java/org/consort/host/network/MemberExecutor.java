@@ -119,6 +119,11 @@ public final class MemberExecutor {
         }
     }
 
+    /** See {@link GroupThread#abandon}. */
+    public void abandonThread() {
+        thread.abandon();
+    }
+
     /** Requests a deadline; it replaces the previous one. */
     public void wakeAt(long nanos) {
         thread.wakeAt(nanos);

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -155,6 +156,18 @@ public final class UpdatableChannel extends ForwardingChannelHandler implements 
         next.deadline(nowNanos());
     }
 
+    @Override
+    public void threadLost() {
+        nowNanos();
+        synchronized (this) {
+            closed = true;
+            open = new CompletableFuture<>();
+            present = null;
+        }
+        whenClosed.accept(this);
+        next.threadLost();
+    }
+
     // ---- the group's calls to the channel
 
     @Override
@@ -294,6 +307,11 @@ public final class UpdatableChannel extends ForwardingChannelHandler implements 
         if (over != null) {
             over.thread().wakeAt(toThread(nanos));
         }
+    }
+
+    @Override
+    public void abandon() {
+        Objects.requireNonNull(present, "the group has no thread").thread().abandon();
     }
 
     private long toThread(long nanos) {

@@ -38,6 +38,7 @@ public final class VoteAnswers implements MembershipListener {
     private final Epochs epochs;
     private final SubmissionQueue submissions;
     private final Map<Long, byte[]> open = new LinkedHashMap<>();
+    private final Deque<Map.Entry<Long, byte[]>> unsent = new ArrayDeque<>();
     private final Deque<byte[]> waiting = new ArrayDeque<>();
 
     public VoteAnswers(MemberContext context, GroupState state, Epochs epochs, SubmissionQueue submissions) {
@@ -60,10 +61,18 @@ public final class VoteAnswers implements MembershipListener {
             // Its answers can't be trusted. The others wait for it no longer than for any member that is gone.
             return;
         }
-        Protocol protocol = epochs.machine();
-        boolean collects = protocol != null && protocol.vote(voteId, ByteBuffer.wrap(answer));
-        if (!collects && !abstains) {
-            submitOwn(voteId, answer);
+        unsent.add(Map.entry(voteId, answer));
+    }
+
+    /** Passes the new answers to the protocol. That waits until the models have returned, so that its failure leaves no entry half applied. */
+    public void flush() {
+        while (!unsent.isEmpty() && context.phase() == Phase.MEMBER) {
+            Map.Entry<Long, byte[]> answer = unsent.remove();
+            Protocol protocol = epochs.machine();
+            boolean collects = protocol != null && protocol.vote(answer.getKey(), ByteBuffer.wrap(answer.getValue()));
+            if (!collects && answer.getValue().length > 0) {
+                submitOwn(answer.getKey(), answer.getValue());
+            }
         }
     }
 
@@ -115,6 +124,7 @@ public final class VoteAnswers implements MembershipListener {
 
     /** Submits all open answers through the log, since the protocol may have lost its collections. */
     public void resubmit() {
+        flush();
         for (Map.Entry<Long, byte[]> own : open.entrySet()) {
             submitOwn(own.getKey(), own.getValue());
         }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.consort.host.modules.InstalledProtocol;
 import org.consort.host.modules.ModuleRegistry;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -60,7 +61,14 @@ final class ServiceModuleRegistry implements ModuleRegistry {
         watchers.forEach(watcher -> watcher.came(transport));
     }
 
-    void add(ProtocolFactory protocol) {
+    void add(ProtocolFactory service) {
+        ProtocolFactory protocol;
+        try {
+            protocol = new InstalledProtocol(service, origin(service));
+        } catch (RuntimeException | LinkageError e) {
+            LOG.error("CONSORT-H119 the protocol of {} has failed, and is not used", origin(service), e);
+            return;
+        }
         synchronized (this) {
             protocols.add(protocol);
         }
@@ -74,7 +82,12 @@ final class ServiceModuleRegistry implements ModuleRegistry {
         watchers.forEach(watcher -> watcher.came(abstraction));
     }
 
-    void remove(Object module) {
+    void remove(Object service) {
+        Object module = protocols().stream()
+                .filter(protocol -> InstalledProtocol.unwrap(protocol) == service)
+                .findFirst()
+                .map(Object.class::cast)
+                .orElse(service);
         synchronized (this) {
             transports.values().remove(module);
             protocols.remove(module);
@@ -118,11 +131,10 @@ final class ServiceModuleRegistry implements ModuleRegistry {
         return List.copyOf(abstractions);
     }
 
-    @Override
-    public String origin(Object module) {
+    private static String origin(Object module) {
         Bundle bundle = FrameworkUtil.getBundle(module.getClass());
         return bundle == null
-                ? ModuleRegistry.super.origin(module)
+                ? "class " + module.getClass().getName()
                 : "bundle " + bundle.getSymbolicName() + " " + bundle.getVersion();
     }
 

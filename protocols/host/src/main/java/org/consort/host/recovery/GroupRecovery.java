@@ -23,6 +23,7 @@ import org.consort.host.epochs.ResolvedStack;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.membership.Membership;
 import org.consort.host.models.MemberModels;
+import org.consort.host.modules.ProtocolStandIn;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.network.TransportAddress;
 import org.consort.host.peers.FrameSender;
@@ -180,6 +181,8 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
             return;
         }
         line = newest.view().line();
+        boolean usesSpare =
+                state.retained().logFound(newest) && isUnreadable(newest.stack().protocol());
         state.retained().makeRoom();
 
         context.explain("this node is restoring the state of its models from its log");
@@ -193,10 +196,20 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
                 newest.lastIndex(),
                 files.bytes());
         models.restore(
-                machines -> SnapshotFile.read(
-                        storage.disk(), files.snapshotFile(), in -> GroupSnapshot.restore(in, machines)),
+                machines -> usesSpare
+                        ? state.retained().restore(machines)
+                        : SnapshotFile.read(
+                                storage.disk(), files.snapshotFile(), in -> GroupSnapshot.restore(in, machines)),
                 head -> restored(files, head),
                 e -> context.finish(End.FAILED, "the state in this node's log can't be restored: " + e));
+    }
+
+    private boolean isUnreadable(String protocol) {
+        return context.status()
+                .failureOf(protocol)
+                .filter(failure ->
+                        failure.isLogUnreadable() || context.modules().isAway(protocol))
+                .isPresent();
     }
 
     // ---- 3. resume the protocol
@@ -219,11 +232,18 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     }
 
     private void resume(EpochLogFiles files, GroupSnapshot.Head head) {
-        RecoveringEpoch recovering = create();
+        RecoveringEpoch recovering = create(!isUnreadable(head.stack().protocol()));
         Protocol machine = recovering.machine();
         recovering.setLog(storage.reopen(files, machine));
-        files.replay(machine::recovered);
-        start(recovering);
+        if (!isLogUnread()) {
+            files.replay(machine::recovered);
+            start(recovering);
+        }
+        if (recovering.isReadOnly()) {
+            storage.end();
+            // If this fails, it should do so before a forced change relies on it.
+            machine.salvage();
+        }
         head.view().members().stream()
                 .flatMap(member -> TransportAddress.of(member).stream())
                 .forEach(address -> search.learn(address.seenFrom(state.mainPath().transport)));
@@ -236,11 +256,16 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         recovering.returned(context.introduction(), context.now());
     }
 
-    private RecoveringEpoch create() {
+    /** @param runs false for a machine that does nothing */
+    private RecoveringEpoch create(boolean runs) {
         ResolvedStack stack = state.stack();
-        RecoveringEpoch recovering = new RecoveringEpoch(context, peers, sender, this, state.epoch());
+        RecoveringEpoch recovering =
+                new RecoveringEpoch(context, peers, sender, this, state.epoch(), hasProtocolFailed());
         MemberId voter = new MemberId(context.self().name(), context.voterId().disk());
-        recovering.setMachine(stack.factory().create(stack.settings(), voter, recovering));
+        recovering.setMachine(
+                runs
+                        ? context.guard().create(stack.factory(), stack.settings(), voter, recovering)
+                        : new ProtocolStandIn.Machine());
         recoveringEpochs.add(recovering);
         return recovering;
     }
@@ -271,8 +296,10 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     }
 
     private void announce(long nowNanos) {
-        List<Long> epochs =
-                recoveringEpochs.stream().map(RecoveringEpoch::epoch).toList();
+        List<Long> epochs = recoveringEpochs.stream()
+                .filter(each -> !each.isReadOnly())
+                .map(RecoveringEpoch::epoch)
+                .toList();
         ByteWriter body = new RecoveryAnnouncement(
                         context.introduction(),
                         epochs,
@@ -370,6 +397,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
                         && durableStack.isEmpty()
                         && state.missingModel().isEmpty()
                         && last().epoch() == state.epoch()
+                        && !last().isReadOnly()
                 ? last().machine().recoveredLog()
                 : Optional.empty();
     }
@@ -423,6 +451,12 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
             context.explain("this node has the group's log up to epoch " + present.epoch() + ", but " + refusal);
             return;
         }
+        if (present.isReadOnly()) {
+            context.explain(
+                    "this node keeps the group's log, and waits for a running member. If there is none, update the protocol's bundle, restart the nodes, or continue with another durable protocol, for example: consort shell \"stack set "
+                            + context.name() + " quorum storage=durable --force\"");
+            return;
+        }
         if (durableStack.isPresent()) {
             context.explain("this node's log ends with the change to the stack '" + state.namedStack()
                     + "', which keeps no log, so it waits for a running member. Start all nodes. If none of them is a"
@@ -470,7 +504,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     public long nextDeadlineNanos() {
         long next = Long.MAX_VALUE;
         for (int i = 0; i < recoveringEpochs.size(); i++) {
-            next = Math.min(next, recoveringEpochs.get(i).machine().nextDeadlineNanos());
+            next = Math.min(next, recoveringEpochs.get(i).nextDeadlineNanos());
         }
         return next;
     }
@@ -529,7 +563,9 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         View next = ending.get().view();
         boolean changed = ending.get().changed();
         ending = Optional.empty();
-        last().machine().stop().forEach(block -> block.slab().release());
+        if (!last().isReadOnly()) {
+            last().machine().stop().forEach(block -> block.slab().release());
+        }
         state.advanceEpoch();
         storage.end();
         if (!state.isOnGroupTransport()) {
@@ -557,7 +593,10 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
      */
     private void beginLog(List<byte[]> records) {
         ResolvedStack stack = state.stack();
-        RecoveringEpoch recovering = create();
+        RecoveringEpoch recovering = create(!hasProtocolFailed());
+        if (recovering.isReadOnly()) {
+            return;
+        }
         Protocol machine = recovering.machine();
         storage.open(stack.factory(), stack.settings(), machine, records.isEmpty())
                 .ifPresent(recovering::setLog);
@@ -588,7 +627,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         if (step != Step.SEEKING) {
             return false;
         }
-        if (ending.isEmpty()) {
+        if (ending.isEmpty() && !last().isReadOnly()) {
             last().machine().deliverCommitted();
         }
         if (context.phase() == Phase.JOINING) {
@@ -599,7 +638,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
 
     /** The next incarnation joins without the log, but with the state that this one has recovered from it. */
     private void rejoin(String why) {
-        if (ending.isEmpty() && state.isDurable()) {
+        if (ending.isEmpty() && state.isDurable() && !last().isReadOnly()) {
             state.retained().retain(state, line);
         }
         context.notes().ignoreLog(extent());
@@ -607,7 +646,10 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     }
 
     private LogExtent extent() {
-        return state.logExtent(line, ending.isEmpty() ? salvage() : UndeliveredTail.NONE);
+        LogExtent known = state.logExtent(line, ending.isEmpty() ? salvage() : UndeliveredTail.NONE);
+        return isLogUnread()
+                ? new LogExtent(known.disk(), line, known.timeline(), known.committedIndex(), Long.MAX_VALUE - 1)
+                : known;
     }
 
     /** Whether this node may join a group of this line, and what becomes of its log. */
@@ -669,10 +711,24 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
 
     /** An operator forces the group to continue in this view, with what this node has. */
     public void continueForced(View forced) {
+        if (isLogUnread()) {
+            storage.keepCopy(line, "the group was forced to continue although the protocol can't read this node's log");
+        }
         ending = Optional.of(new Ending(forced, false));
     }
 
     // ---- how far the recovery has come
+
+    /** Whether this node has a log of a protocol that has failed. That protocol only reads it. */
+    public boolean hasProtocolFailed() {
+        return step == Step.SEEKING
+                && context.status().failureOf(state.stack().factory().type()).isPresent();
+    }
+
+    /** Whether this node's log may have entries after its state that a failed protocol can't read. */
+    public boolean isLogUnread() {
+        return step == Step.SEEKING && last().isReadOnly() && last().isUnread();
+    }
 
     /** True until this node knows what it has on disk. Meanwhile it does not look for the group. */
     public boolean isReading() {

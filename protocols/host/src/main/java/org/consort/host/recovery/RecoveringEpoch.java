@@ -6,6 +6,7 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.context.MemberContext;
+import org.consort.host.modules.ProtocolStandIn;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.Peer;
@@ -53,6 +54,7 @@ final class RecoveringEpoch implements ProtocolContext {
     private final FrameSender sender;
     private final Owner owner;
     private final long epoch;
+    private final boolean isReadOnly;
     private final Frame frame = new Frame();
     private final Map<String, MemberId> present = new LinkedHashMap<>();
     private final Map<MemberId, NetworkPath> toldUp = new LinkedHashMap<>();
@@ -60,12 +62,15 @@ final class RecoveringEpoch implements ProtocolContext {
     private @Nullable Protocol machine;
     private @Nullable EpochLog epochLog;
 
-    RecoveringEpoch(MemberContext context, Peers peers, FrameSender sender, Owner owner, long epoch) {
+    /** @param isReadOnly whether the machine only reads its log, and takes no part in the recovery, because its protocol has failed */
+    RecoveringEpoch(
+            MemberContext context, Peers peers, FrameSender sender, Owner owner, long epoch, boolean isReadOnly) {
         this.context = context;
         this.peers = peers;
         this.sender = sender;
         this.owner = owner;
         this.epoch = epoch;
+        this.isReadOnly = isReadOnly;
     }
 
     void setMachine(Protocol made) {
@@ -88,6 +93,15 @@ final class RecoveringEpoch implements ProtocolContext {
         return epoch;
     }
 
+    boolean isReadOnly() {
+        return isReadOnly;
+    }
+
+    /** Whether the protocol can't even read its log. */
+    boolean isUnread() {
+        return machine instanceof ProtocolStandIn.Machine && epochLog != null;
+    }
+
     String stalled() {
         return stalled;
     }
@@ -95,7 +109,7 @@ final class RecoveringEpoch implements ProtocolContext {
     /** A process has recovered this epoch: this node's own, or another one. */
     void returned(Member is, long nowNanos) {
         MemberId before = present.get(is.name());
-        if (is.id().equals(before) || before == null && present.size() >= PRESENT_LIMIT) {
+        if (isReadOnly || is.id().equals(before) || before == null && present.size() >= PRESENT_LIMIT) {
             return;
         }
         present.put(is.name(), is.id());
@@ -107,13 +121,19 @@ final class RecoveringEpoch implements ProtocolContext {
 
     /** After every burst. */
     void burstEnd(long nowNanos) {
-        reportLinks(nowNanos);
-        machine().burstEnd(nowNanos);
+        if (!isReadOnly) {
+            reportLinks(nowNanos);
+            machine().burstEnd(nowNanos);
+        }
+    }
+
+    long nextDeadlineNanos() {
+        return isReadOnly ? Long.MAX_VALUE : machine().nextDeadlineNanos();
     }
 
     /** A deadline has passed, perhaps this machine's. */
     void deadline(long nowNanos) {
-        if (machine().nextDeadlineNanos() <= nowNanos) {
+        if (nextDeadlineNanos() <= nowNanos) {
             machine().deadline(nowNanos);
         }
     }
@@ -186,7 +206,9 @@ final class RecoveringEpoch implements ProtocolContext {
 
     @Override
     public void resumed(View next) {
-        owner.ended(this, next);
+        if (!isReadOnly) {
+            owner.ended(this, next);
+        }
     }
 
     @Override
@@ -212,11 +234,13 @@ final class RecoveringEpoch implements ProtocolContext {
 
     @Override
     public void store(Frame record) {
-        EpochLog.of(epochLog).store(record);
+        if (!isReadOnly) {
+            EpochLog.of(epochLog).store(record);
+        }
     }
 
     @Override
     public long sync() {
-        return EpochLog.of(epochLog).sync();
+        return isReadOnly ? 1 : EpochLog.of(epochLog).sync();
     }
 }

@@ -80,4 +80,9 @@ public abstract class ForwardingChannelHandler implements ChannelHandler {
     public void deadline(long nowNanos) {
         next.deadline(nowNanos);
     }
+
+    @Override
+    public void threadLost() {
+        next.threadLost();
+    }
 }

@@ -204,13 +204,14 @@ public final class ForcedStackChange {
 
     private StateCopy describe() {
         Kind ofMember = state.stalled().isEmpty() && !hasStopped() ? Kind.ACTIVE : Kind.BLOCKED;
+        UndeliveredTail tail = undeliveredTail();
         return new StateCopy(
                 recovery.isSeeking() ? Kind.LOG : ofMember,
                 state.isDurable(),
                 state.view().line(),
                 state.epoch(),
-                state.lastIndex(),
-                undeliveredTail().progress(),
+                recovery.isSeeking() ? state.logExtent(0, tail).lastIndex() : state.lastIndex(),
+                tail.progress(),
                 Optional.empty());
     }
 
@@ -283,7 +284,12 @@ public final class ForcedStackChange {
     }
 
     private Offer offer(long token, ProtocolStack stack, MemberId by) {
-        return new Offer(token, describe(), hasStopped(), refusal(stack, by).orElse(""));
+        return new Offer(
+                token,
+                describe(),
+                hasStopped(),
+                recovery.isLogUnread(),
+                refusal(stack, by).orElse(""));
     }
 
     private long timeoutNanos() {
@@ -323,6 +329,10 @@ public final class ForcedStackChange {
             String name = each.getKey().name();
             if (refusal.isEmpty() && !each.getValue().clash().isEmpty()) {
                 refusal = name + " can't: " + each.getValue().clash();
+            }
+            if (refusal.isEmpty() && each.getValue().isLogUnread() && !now.insists) {
+                refusal = "the protocol can't read the log of " + name
+                        + ". Update its bundle, or add --insist to continue with the newest state that a node has applied. That loses acknowledged entries only if a node is missing, or was restarted after the failure. The logs are kept";
             }
             best = name.equals(decision.node()) ? each.getKey() : best;
         }

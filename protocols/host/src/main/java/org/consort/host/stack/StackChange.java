@@ -23,6 +23,7 @@ import org.consort.host.epochs.StackVote;
 import org.consort.host.membership.Membership;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.metrics.PauseMeter;
+import org.consort.host.modules.InstalledProtocol;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.ordering.OrderingWatchdog;
 import org.consort.host.peers.NetworkPaths;
@@ -248,7 +249,6 @@ public final class StackChange implements MembershipListener {
         owedFor = view.number();
         epochs.dropPrepared();
         migration.begin(proposal.token(), proposal.stack().transport());
-        answerIfReady();
     }
 
     /** Answers once it is known whether this member can run the proposed stack. Over the current transport, that is known immediately. */
@@ -298,13 +298,14 @@ public final class StackChange implements MembershipListener {
         if (clash.isPresent()) {
             return clash;
         }
+        ResolvedStack stack = state.stackOf(wanted, paths.at(wanted.transport()).orElseThrow())
+                .orElseThrow();
         try {
-            NetworkPath path = paths.at(wanted.transport()).orElseThrow();
-            epochs.prepare(state.stackOf(wanted, path).orElseThrow(), view);
+            epochs.prepare(stack, view);
             return Optional.empty();
-        } catch (RuntimeException e) {
+        } catch (Exception | Error e) {
             LOG.error("CONSORT-H108 group={} stack=\"{}\" can't be created on this node", context.name(), wanted, e);
-            return Optional.of("its protocol can't be created: " + e);
+            return Optional.of(InstalledProtocol.describe(stack.factory()) + " can't be created: " + e);
         }
     }
 

@@ -96,7 +96,7 @@ public final class GroupState implements GroupSnapshot.Source {
         this.missing = missing;
         this.retained = retained;
         this.updatingModel = updatingModel;
-        this.validator = new StackValidator(context.modules());
+        this.validator = new StackValidator(context);
         this.transport = mainPath().transport;
         String configured = context.group().asked().protocol();
         Settings settings =
@@ -332,12 +332,12 @@ public final class GroupState implements GroupSnapshot.Source {
 
     /** Why this member could not continue with another stack in a view; empty if it could. */
     public Optional<String> refusal(ProtocolStack wanted, View view) {
-        return validator.refusal(wanted, view, stack, true);
+        return validator.refusal(wanted, view, stack, isDurable(), true);
     }
 
     /** Why this member could not be forced to continue alone with another stack; empty if it could. */
     public Optional<String> refusalToForce(ProtocolStack wanted) {
-        return validator.refusal(wanted, viewAlone(newLine(true)), stack, false);
+        return validator.refusal(wanted, viewAlone(newLine(true)), stack, isDurable(), false);
     }
 
     /** The stack as it would run here on this network path; empty if its protocol is not installed. */

@@ -51,6 +51,9 @@ public final class RetainedState {
     /** Whether the present state machines have continued from the copy, and so have newer state. */
     private boolean isResumed;
 
+    /** Whether the copy is of a durable group whose protocol has failed, and may be unable to read the log. */
+    private volatile boolean isSpare;
+
     public RetainedState(GroupContext host) {
 
         this.host = host;
@@ -105,13 +108,19 @@ public final class RetainedState {
     /**
      * Retains the state of a member that ends without yielding to another one, in case no other node has all its entries. The member may end
      * in the middle of a stack change, so this node rejoins with a full transfer.
+     *
+     * @param hasProtocolFailed then a durable group's state is retained too: it may not be on disk yet
      */
-    public void retainAsFallback(GroupState of) {
-        if (index != 0 || of.isDurable()) {
+    public void retainAsFallback(GroupState of, boolean hasProtocolFailed) {
+        if (index != 0
+                || of.isDurable() && !hasProtocolFailed
+                || of.missingModel().isPresent()) {
             return;
         }
         try {
-            retain(of, of.view().line());
+            remember(of, of.view().line());
+            take(of);
+            isSpare = of.isDurable();
             requireFullTransfer();
         } catch (RuntimeException | Error e) {
             // The member has to end, even if a model can't take a snapshot.
@@ -150,6 +159,7 @@ public final class RetainedState {
 
     private void failed(@Nullable LocalSnapshot lost, Throwable why) {
         if (lost == copy) {
+            isSpare = false;
             index = 0;
             position = LogPosition.NONE;
             LOG.warn(
@@ -157,6 +167,23 @@ public final class RetainedState {
                     host.asked().name(),
                     why.toString());
         }
+    }
+
+    /**
+     * This node has a log that begins with this snapshot, and takes precedence over a spare copy.
+     *
+     * @return whether there is a spare copy of a later state in that log
+     */
+    public boolean logFound(GroupSnapshot.Head snapshot) {
+        LocalSnapshot spare = copy;
+        if (!isSpare || spare == null) {
+            return false;
+        }
+        index = 0;
+        others = Set.of();
+        return line == snapshot.view().line()
+                && epoch == snapshot.epoch()
+                && spare.head().lastIndex() > snapshot.lastIndex();
     }
 
     // ---- continuing from the copy
@@ -211,7 +238,7 @@ public final class RetainedState {
      * executor. A copy that the log on disk can replace is dropped.
      */
     public void makeRoom() {
-        if (index == 0) {
+        if (index == 0 && !isSpare) {
             close();
         } else {
             spool();
@@ -326,6 +353,7 @@ public final class RetainedState {
     private void close() {
         LocalSnapshot old = copy;
         copy = null;
+        isSpare = false;
         position = LogPosition.NONE;
         isResumed = false;
         if (old != null) {

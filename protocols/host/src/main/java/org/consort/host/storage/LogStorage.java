@@ -263,20 +263,26 @@ public final class LogStorage implements EpochLog.Owner {
      *     removes the copy
      */
     public void preserve(long line, boolean areCommitted) {
-        String prefix = prefix(areCommitted ? LogFiles.QUARANTINE : LogFiles.ASIDE, line);
-        dueCopies.add(prefix);
         if (areCommitted) {
+            String prefix = prefix(LogFiles.QUARANTINE, line);
+            dueCopies.add(prefix);
             LOG.error(
                     "CONSORT-H414 group={} this node's log has committed entries that the group lacks. It is kept as {}* in {}",
                     context.name(),
                     prefix,
                     disk.where());
         } else {
-            warnOfSetAside(
+            keepCopy(
                     line,
-                    "the group has recovered without the last entries of this node's log. They were never acknowledged, unless another node's disk has lost them",
-                    prefix);
+                    "the group has recovered without the last entries of this node's log. They were never acknowledged, unless another node's disk has lost them");
         }
+    }
+
+    /** Copies the log before anything more is written. */
+    public void keepCopy(long line, String why) {
+        String prefix = prefix(LogFiles.ASIDE, line);
+        dueCopies.add(prefix);
+        warnOfSetAside(line, why, prefix);
     }
 
     /** File names repeat once a log was set aside, and a node may set aside several logs of one line. */

@@ -139,8 +139,10 @@ public final class BundleUpdates {
         if (isAway(status.transport())) {
             all.add(TRANSPORT);
         }
-        if (host.modules().isAway(status.stack().protocol())) {
-            all.add(PROTOCOL + status.stack().protocol() + "'");
+        String protocol = status.stack().protocol();
+        // A faulty protocol may never return, and it takes a member to force another one.
+        if (host.modules().isAway(protocol) && status.failureOf(protocol).isEmpty()) {
+            all.add(PROTOCOL + protocol + "'");
         }
         return all;
     }
@@ -285,8 +287,9 @@ public final class BundleUpdates {
 
     private CompletableFuture<Boolean> protocolAdded(ProtocolFactory factory) {
         cancelTimeout(PROTOCOL + factory.type() + "'");
+        boolean hadFailed = status.forgetFailure(factory.type());
         CompletableFuture<Boolean> back = new CompletableFuture<>();
-        if (!runInMember((member, done) -> member.protocol().added(factory, done), back)) {
+        if (!runInMember((member, done) -> member.protocol().added(factory, hadFailed, done), back)) {
             back.complete(true);
         }
         return back;

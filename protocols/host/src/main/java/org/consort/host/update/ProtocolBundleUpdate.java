@@ -157,9 +157,13 @@ public final class ProtocolBundleUpdate implements MembershipListener {
     /**
      * Another version was added.
      *
+     * @param hadFailed whether the version before had failed
      * @param back completes with true when it works, or is not needed
      */
-    void added(ProtocolFactory factory, CompletableFuture<Boolean> back) {
+    void added(ProtocolFactory factory, boolean hadFailed, CompletableFuture<Boolean> back) {
+        if (hadFailed && context.phase() == Phase.JOINING) {
+            context.finish(End.RENEWED, "protocol '" + factory.type() + "' was updated");
+        }
         epochs.dropStandIn();
         if (context.phase() == Phase.OVER
                 || absent().filter(factory.type()::equals).isEmpty()) {

@@ -34,12 +34,17 @@ public sealed interface ForceFrame {
      * A member's answer.
      *
      * @param hasStopped as in {@link Ask}
+     * @param isLogUnread whether its log may have more entries than the copy, which the protocol can't read
      * @param clash why it can't run the stack; empty if it can
      */
-    record Offer(long token, StateCopy copy, boolean hasStopped, String clash) implements ForceFrame {
+    record Offer(long token, StateCopy copy, boolean hasStopped, boolean isLogUnread, String clash)
+            implements ForceFrame {
         @Override
         public ByteWriter write(ByteWriter out) {
-            return copy.write(out.putByte(2).putLong(token)).putFlag(hasStopped).putText(clash);
+            return copy.write(out.putByte(2).putLong(token))
+                    .putFlag(hasStopped)
+                    .putFlag(isLogUnread)
+                    .putText(clash);
         }
     }
 
@@ -86,7 +91,7 @@ public sealed interface ForceFrame {
         long token = in.getLong();
         ForceFrame frame = switch (kind) {
             case 1 -> new Ask(token, in.getLong(), in.getFlag(), readStack(in));
-            case 2 -> new Offer(token, StateCopy.read(in), in.getFlag(), in.getText());
+            case 2 -> new Offer(token, StateCopy.read(in), in.getFlag(), in.getFlag(), in.getText());
             case 3 -> new Go(token, in.getLong(), in.getFlag(), in.getFlag(), readStack(in));
             case 4 -> new Done(token, in.getLong(), in.getLong(), in.getLong(), readNames(in), in.getText());
             default -> throw new MalformedException("a force frame of unknown kind " + kind);

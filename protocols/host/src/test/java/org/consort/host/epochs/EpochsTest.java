@@ -15,6 +15,7 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.Sequencer;
+import org.consort.host.modules.ProtocolGuard;
 import org.consort.host.network.CrossThreadChannel;
 import org.consort.host.network.CrossThreadHandler;
 import org.consort.host.network.NetworkPath;
@@ -40,7 +41,7 @@ class EpochsTest {
     /** Remembers what was delivered in which epoch; ends the epoch at the entry "end". */
     private static final class Log implements EpochListener {
         final List<String> delivered = new ArrayList<>();
-        Epochs epochs = new Epochs(SELF, this);
+        Epochs epochs = new Epochs(SELF, this, new ProtocolGuard((factory, cause) -> {}));
         long lastIndex = 1;
 
         @Override

@@ -1,10 +1,10 @@
-package org.consort.host.epochs;
+package org.consort.host.modules;
 
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consort.Member;
 import org.consort.MemberId;
@@ -15,72 +15,77 @@ import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.protocol.RecoveredLog;
 import org.consort.spi.protocol.UndeliveredTail;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The boundary between the host and a protocol's code. It reports each exception that comes out of the protocol, and then rethrows it. Calls on the
- * hot path allocate nothing. Group's thread.
- */
+/** Passes the host's calls to a protocol across a {@link ProtocolGuard}. Calls on the hot path allocate nothing. */
 public final class GuardedProtocol implements Protocol {
 
     private static final Logger LOG = LoggerFactory.getLogger(GuardedProtocol.class);
 
     private final Protocol protocol;
-    private final Consumer<Throwable> onFailure;
-    private @Nullable Throwable voteFailure;
+    private final ProtocolFactory factory;
+    private final ProtocolGuard guard;
 
-    GuardedProtocol(Protocol protocol, Consumer<Throwable> onFailure) {
+    GuardedProtocol(Protocol protocol, ProtocolFactory factory, ProtocolGuard guard) {
         this.protocol = protocol;
-        this.onFailure = onFailure;
-    }
-
-    /** Where a thread with this stack is in a protocol's own code. Empty if it is elsewhere, or in the host or a model that the protocol has called. */
-    public static Optional<StackTraceElement> locate(StackTraceElement[] stack) {
-        Optional<StackTraceElement> innermost = Optional.empty();
-        for (StackTraceElement frame : stack) {
-            String type = frame.getClassName();
-            if (type.startsWith(GuardedProtocol.class.getPackageName())) {
-                return type.equals(GuardedProtocol.class.getName()) ? innermost : Optional.empty();
-            }
-            if (innermost.isEmpty() && !type.startsWith("java.") && !type.startsWith("jdk.")) {
-                innermost = Optional.of(frame);
-            }
-        }
-        return Optional.empty();
+        this.factory = factory;
+        this.guard = guard;
     }
 
     /** A protocol that can't release its resources must not keep its member from continuing or ending. */
-    static void logCleanupFailure(Throwable e) {
+    public static void logCleanupFailure(Throwable e) {
         LOG.error("CONSORT-H120 a protocol failed to shut down, and may have leaked memory", e);
     }
 
     private void report(Throwable e) {
-        onFailure.accept(e);
+        guard.exit();
+        guard.failed(factory, e);
         if (e instanceof MalformedException) {
             // The host would take it for a bad frame, and continue.
-            throw new IllegalStateException("a protocol may refuse input only in frame(): " + e.getMessage(), e);
+            throw new IllegalStateException(
+                    "a protocol may refuse input only in frames and records: " + e.getMessage(), e);
         }
     }
 
     private <T> T call(Supplier<T> method) {
+        guard.enter(factory);
         try {
-            return method.get();
+            return Objects.requireNonNull(method.get(), "the protocol returned null");
         } catch (Exception | Error e) {
             report(e);
             throw e;
+        } finally {
+            guard.exit();
         }
     }
 
     private void run(Runnable method) {
+        guard.enter(factory);
         try {
             method.run();
         } catch (Exception | Error e) {
             report(e);
             throw e;
+        } finally {
+            guard.exit();
+        }
+    }
+
+    private void decode(Runnable method) {
+        guard.enter(factory);
+        try {
+            method.run();
+        } catch (MalformedException e) {
+            throw e;
+        } catch (Exception | Error e) {
+            report(e);
+            throw e;
+        } finally {
+            guard.exit();
         }
     }
 
@@ -91,26 +96,33 @@ public final class GuardedProtocol implements Protocol {
 
     @Override
     public boolean accepts() {
+        guard.enter(factory);
         try {
             return protocol.accepts();
         } catch (Exception | Error e) {
             report(e);
             throw e;
+        } finally {
+            guard.exit();
         }
     }
 
     @Override
     public void submit(Block block) {
+        guard.enter(factory);
         try {
             protocol.submit(block);
         } catch (Exception | Error e) {
             report(e);
             throw e;
+        } finally {
+            guard.exit();
         }
     }
 
     @Override
     public void frame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
+        guard.enter(factory);
         try {
             protocol.frame(from, slab, offset, length, nowNanos);
         } catch (MalformedException e) {
@@ -118,6 +130,8 @@ public final class GuardedProtocol implements Protocol {
         } catch (Exception | Error e) {
             report(e);
             throw e;
+        } finally {
+            guard.exit();
         }
     }
 
@@ -166,15 +180,9 @@ public final class GuardedProtocol implements Protocol {
         run(() -> protocol.changeVoters(expected, wanted, nowNanos));
     }
 
-    /** A model may vote while it applies an entry, which must not be interrupted. So an exception waits for the end of the burst. */
     @Override
     public boolean vote(long voteId, ByteBuffer answer) {
-        try {
-            return protocol.vote(voteId, answer);
-        } catch (Exception | Error e) {
-            voteFailure = e;
-            return false;
-        }
+        return call(() -> protocol.vote(voteId, answer));
     }
 
     @Override
@@ -199,12 +207,12 @@ public final class GuardedProtocol implements Protocol {
 
     @Override
     public void recovered(Slab slab, int offset, int length) {
-        run(() -> protocol.recovered(slab, offset, length));
+        decode(() -> protocol.recovered(slab, offset, length));
     }
 
     @Override
     public void resume(EpochStart start, long nowNanos) {
-        run(() -> protocol.resume(start, nowNanos));
+        decode(() -> protocol.resume(start, nowNanos));
     }
 
     @Override
@@ -229,30 +237,34 @@ public final class GuardedProtocol implements Protocol {
 
     @Override
     public long nextDeadlineNanos() {
+        guard.enter(factory);
         try {
             return protocol.nextDeadlineNanos();
         } catch (Exception | Error e) {
             report(e);
             throw e;
+        } finally {
+            guard.exit();
         }
     }
 
     @Override
     public void burstEnd(long nowNanos) {
+        guard.enter(factory);
         try {
-            if (voteFailure != null) {
-                throw new IllegalStateException("the protocol failed to vote: " + voteFailure, voteFailure);
-            }
+
             protocol.burstEnd(nowNanos);
         } catch (Exception | Error e) {
             report(e);
             throw e;
+        } finally {
+            guard.exit();
         }
     }
 
     @Override
     public List<Block> stop() {
-        return call(() -> protocol.stop());
+        return guard.isClosed() ? List.of() : call(() -> protocol.stop());
     }
 
     @Override
@@ -262,10 +274,16 @@ public final class GuardedProtocol implements Protocol {
 
     @Override
     public void close() {
+        if (guard.isClosed()) {
+            return;
+        }
+        guard.enter(factory);
         try {
             protocol.close();
         } catch (Exception | Error e) {
             logCleanupFailure(e);
+        } finally {
+            guard.exit();
         }
     }
 

@@ -1,0 +1,48 @@
+package org.consort.testkit.sim;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.function.BiConsumer;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.spi.Settings;
+import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.protocol.ProtocolFactory;
+
+/**
+ * Runs a test's code before each call of a protocol, for example to throw an exception or to hang.
+ *
+ * @param type under which it is installed
+ * @param real the protocol that does the work
+ * @param before gets the names of the node and the method, on the group's thread. The node is empty for {@code validate}
+ */
+public record InterceptedProtocol(String type, ProtocolFactory real, BiConsumer<String, String> before)
+        implements ProtocolFactory {
+
+    @Override
+    public void validate(Settings settings, View view) {
+        before.accept("", "validate");
+        real.validate(settings, view);
+    }
+
+    @Override
+    public boolean isDurable(Settings settings) {
+        return real.isDurable(settings);
+    }
+
+    @Override
+    public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
+        before.accept(self.name(), "create");
+        Protocol protocol = real.create(settings, self, context);
+        return (Protocol) Proxy.newProxyInstance(
+                Protocol.class.getClassLoader(), new Class<?>[] {Protocol.class}, (proxy, method, arguments) -> {
+                    before.accept(self.name(), method.getName());
+                    try {
+                        return method.invoke(protocol, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+    }
+}
