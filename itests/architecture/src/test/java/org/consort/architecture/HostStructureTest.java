@@ -3,6 +3,7 @@ package org.consort.architecture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.util.List;
 import java.util.Set;
@@ -77,6 +78,16 @@ class HostStructureTest {
         });
 
         assertEquals(Set.of("ConsortNode", "HostedGroup", "StackRequests", "member.MemberChannelHandler"), users);
+    }
+
+    @Test
+    void a_peer_has_no_public_mutable_field() {
+        assertEquals(
+                List.of(),
+                host.get(HOST + ".peers.Peer").getFields().stream()
+                        .filter(field -> field.getModifiers().contains(JavaModifier.PUBLIC)
+                                && !field.getModifiers().contains(JavaModifier.FINAL))
+                        .toList());
     }
 
     @Test

@@ -138,7 +138,7 @@ public final class DirectMessages implements MembershipListener {
         }
         PeerSession session = new PeerSession(member, shared, filled -> sender.direct(member, filled, context.now()));
         Peer peer = peers.find(member);
-        if (peer != null && peer.sentDirectEarly) {
+        if (peer != null && peer.hasSentDirectEarly()) {
             session.link.missedStart();
         }
         return session;
@@ -169,7 +169,7 @@ public final class DirectMessages implements MembershipListener {
         isUsed = true;
         PeerSession session = sessions.get(from.id);
         if (session == null) {
-            from.sentDirectEarly = true;
+            from.sentDirectEarly();
         } else {
             session.link.receive(body, nowNanos);
         }
@@ -205,7 +205,7 @@ public final class DirectMessages implements MembershipListener {
     public void tick(long nowNanos) {
         sessions.forEach((member, session) -> {
             Peer peer = peers.find(member);
-            session.tick(peer != null && peer.reportedSuspect, nowNanos);
+            session.tick(peer != null && peer.isSuspected(), nowNanos);
         });
     }
 

@@ -195,7 +195,7 @@ public final class GroupSearch {
 
     private boolean isLinked(Seed seed) {
         Peer peer = peers.find(seed.id.orElseThrow());
-        return peer != null && peer.outUp;
+        return peer != null && peer.isOutboundUp();
     }
 
     /** The address at which a node was asked. Two addresses may lead to one node, over two transports. */

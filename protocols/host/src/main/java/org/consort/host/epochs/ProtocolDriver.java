@@ -12,6 +12,7 @@ import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.modules.ProtocolStandIn;
 import org.consort.host.peers.FailureDetector;
 import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peer.Fact;
 import org.consort.host.peers.Peers;
 import org.consort.host.submission.SubmissionPacer;
 import org.consort.host.submission.SubmissionQueue;
@@ -57,7 +58,7 @@ public final class ProtocolDriver implements MembershipListener {
         }
         Peer peer = peers.find(frame.from());
         if (peer != null && frame.epoch() == (int) epochs.number()) {
-            peer.epoch = epochs.number();
+            peer.reachedEpoch(epochs.number());
         }
         Protocol machine = epochs.machine(frame);
         boolean waits = machine instanceof ProtocolStandIn.Machine;
@@ -74,7 +75,7 @@ public final class ProtocolDriver implements MembershipListener {
     /** Reports to a machine that has just started which links are up. {@link #replayEarly} has to follow. */
     private void reportLinks(long now) {
         for (Peer peer : peers.members()) {
-            if (peer.reportedUp) {
+            if (peer.isReported(Fact.LINK_UP)) {
                 epochs.protocol().orElseThrow().linkUp(peer.id, now);
             }
         }
@@ -99,16 +100,16 @@ public final class ProtocolDriver implements MembershipListener {
     }
 
     private static void reportFailures(Peer peer, Protocol machine, long now) {
-        if (peer.reportedSuspect) {
+        if (peer.isSuspected()) {
             machine.suspect(peer.id, true, now);
         }
-        if (peer.reportedCrashed) {
+        if (peer.isReported(Fact.CRASHED)) {
             machine.crashed(peer.id, now);
         }
-        if (peer.reportedInContact) {
+        if (peer.isReported(Fact.DIED_IN_CONTACT)) {
             machine.diedInContact(peer.id, now);
         }
-        if (peer.reportedNeverEntered) {
+        if (peer.isReported(Fact.NEVER_ENTERED)) {
             machine.neverEntered(peer.id, now);
         }
     }
@@ -117,7 +118,7 @@ public final class ProtocolDriver implements MembershipListener {
     public void reportPeers(long now) {
         while (context.phase() == Phase.MEMBER && peers.takeDirty()) {
             for (Peer peer : List.copyOf(peers.all())) {
-                if (peer.member) {
+                if (peer.isMember()) {
                     reportPeer(peer, now);
                 }
             }
@@ -125,27 +126,27 @@ public final class ProtocolDriver implements MembershipListener {
     }
 
     private void reportPeer(Peer peer, long now) {
-        if (peer.outUp != peer.reportedUp) {
-            peer.reportedUp = peer.outUp;
-            epochs.link(peer.id, peer.path, peer.outUp, now);
+        if (peer.markReported(Fact.LINK_UP, peer.isOutboundUp())) {
+            epochs.link(peer.id, peer.path(), peer.isOutboundUp(), now);
         }
         boolean suspect = detector.suspects(peer, now);
-        if (suspect != peer.reportedSuspect && peer.member) {
-            peer.reportedSuspect = suspect;
+        if (peer.isMember() && peer.markReported(Fact.SUSPECTED, suspect)) {
             epochs.suspect(peer.id, suspect, now);
         }
-        if (peer.crashed && !peer.reportedCrashed && peer.member) {
-            peer.reportedCrashed = true;
+        if (isNewsOfDeath(peer, Fact.CRASHED)) {
             epochs.crashed(peer.id, now);
         }
-        if (peer.diedInContact && peer.reportedCrashed && !peer.reportedInContact && peer.member) {
-            peer.reportedInContact = true;
+        if (peer.hasDiedInContact() && isNewsOfDeath(peer, Fact.DIED_IN_CONTACT)) {
             epochs.diedInContact(peer.id, now);
         }
-        if (peer.hasNeverEntered() && peer.reportedCrashed && !peer.reportedNeverEntered && peer.member) {
-            peer.reportedNeverEntered = true;
+        if (peer.hasNeverEntered() && isNewsOfDeath(peer, Fact.NEVER_ENTERED)) {
             epochs.neverEntered(peer.id, now);
         }
+    }
+
+    /** Each report may install a view without the peer. */
+    private static boolean isNewsOfDeath(Peer peer, Fact fact) {
+        return peer.isMember() && peer.hasCrashed() && peer.markReported(fact, true);
     }
 
     /** Submits the waiting blocks to the protocol, as long as it accepts them. They carry this member's ordinal. */

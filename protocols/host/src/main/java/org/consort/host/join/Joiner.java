@@ -147,10 +147,10 @@ public final class Joiner {
     /** A heartbeat has arrived. */
     public void heard(Peer from, Heartbeat heartbeat, long nowNanos) {
         receiverFrom(from.id).ifPresent(coming -> coming.heard(nowNanos));
-        if (heartbeat.copy().isMember() && !from.address.isEmpty()) {
+        if (heartbeat.copy().isMember() && !from.address().isEmpty()) {
             search.contacted(from.id);
             // Members contact the group's seeds. So this node can find a group that contains none of its own seeds.
-            search.learn(from.path.address(from.address).seenFrom(state.mainPath().transport));
+            search.learn(from.path().address(from.address()).seenFrom(state.mainPath().transport));
         }
     }
 

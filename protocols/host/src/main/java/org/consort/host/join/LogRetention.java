@@ -150,7 +150,7 @@ public final class LogRetention implements MembershipListener {
         Replica replica = replicas.get(id.name());
         if (replica != null) {
             Peer peer = peers.find(id);
-            CrashReport report = peer == null ? null : peer.report;
+            CrashReport report = peer == null ? null : peer.crashReport();
             replica.removedIndex = view.index();
             replica.removedNanos = context.now();
             replica.retains = report != null && report.isRetained();

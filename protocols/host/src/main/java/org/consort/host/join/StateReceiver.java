@@ -431,12 +431,12 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         for (Member member : state.findView().orElseThrow().members()) {
             Peer peer =
                     peers.lease(member.id(), state.mainPath(), state.addressOf(member), nowNanos + silenceLimitNanos);
-            if (peer.outUp) {
-                ByteWriter body = new ByteWriter().putText(peer.path.address);
+            if (peer.isOutboundUp()) {
+                ByteWriter body = new ByteWriter().putText(peer.path().address);
                 sender.send(member.id(), FrameKind.APPROACH, body, nowNanos);
             }
-            if (!peer.outUp || !peer.inUp) {
-                missing.add(member.name() + (peer.outUp ? " (no link from it)" : " (no link to it)"));
+            if (!peer.isOutboundUp() || !peer.isInboundUp()) {
+                missing.add(member.name() + (peer.isOutboundUp() ? " (no link from it)" : " (no link to it)"));
             }
         }
         long backoffNanos =

@@ -68,10 +68,10 @@ final class Ejection {
         }
         sponsor.ejected(member);
         Peer peer = peers.find(member);
-        if (peer != null && peer.member && peer.ejectedFromNanos == Long.MAX_VALUE) {
+        if (peer != null && peer.isMember() && !peer.isEjected()) {
             LOG.warn("CONSORT-H201 group={} member={} ejected why=\"{}\"", context.name(), member, cut);
             context.counters().add(Count.EJECTIONS);
-            peer.ejectedFromNanos = nowNanos + leaveNanos;
+            peer.ejected(nowNanos + leaveNanos);
         }
     }
 

@@ -42,8 +42,8 @@ final class EpochCleanup implements MembershipListener {
 
     /** A heartbeat has arrived. */
     void heard(Peer from, Heartbeat heartbeat) {
-        if (heartbeat.copy().epoch() > from.epoch) {
-            from.epoch = heartbeat.copy().epoch();
+        if (heartbeat.copy().epoch() > from.epoch()) {
+            from.reachedEpoch(heartbeat.copy().epoch());
             tick();
         }
     }
@@ -57,7 +57,7 @@ final class EpochCleanup implements MembershipListener {
             return;
         }
         for (Peer peer : peers.members()) {
-            if (peer.epoch < epochs.number()) {
+            if (peer.epoch() < epochs.number()) {
                 return;
             }
         }

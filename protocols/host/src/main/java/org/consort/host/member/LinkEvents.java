@@ -58,20 +58,17 @@ final class LinkEvents {
         if (!on.outgoing(peer, true)) {
             return;
         }
-        if (known == null || known.path != on) {
+        if (known == null || known.path() != on) {
             epochs.otherLink(peer, on, true, context.now());
             return;
         }
-        known.outUp = true;
-        known.refuses = false;
-        // It is alive after all. If it is not a member, no crash was reported to a protocol.
-        known.crashed &= known.member;
+        known.linkUp();
         transportUpdate.linked(peer);
         peers.touch();
         sponsor.linked(peer, context.now());
         if (context.phase() == Phase.JOINING) {
             joiner.tick(context.now());
-        } else if (!known.member) {
+        } else if (!known.isMember()) {
             merge.linked(known, context.now());
         }
     }
@@ -87,7 +84,7 @@ final class LinkEvents {
     /** The link to a node has room again. */
     void writable(MemberId peer, NetworkPath on) {
         Peer known = peers.find(peer);
-        if (known != null && known.path == on) {
+        if (known != null && known.path() == on) {
             sender.flush(known, context.now());
         }
     }
@@ -97,20 +94,20 @@ final class LinkEvents {
      */
     boolean isNewCrash(MemberId peer, NetworkPath on, CrashEvidence evidence) {
         Peer known = context.phase() == Phase.OVER ? null : peers.find(peer);
-        if (known == null || !known.away) {
+        if (known == null || !known.isAway()) {
             on.refusedBy(peer);
         }
-        if (known == null || known.path != on) {
+        if (known == null || known.path() != on) {
             return false;
         }
-        if (known.away && evidence == CrashEvidence.PORT_CLOSED) {
+        if (known.isAway() && evidence == CrashEvidence.PORT_CLOSED) {
             LOG.info("group={} member={} has closed its port as announced", context.name(), peer);
             return false;
         }
-        if (!known.crashed) {
+        if (!known.hasCrashed()) {
             LOG.info("group={} member={} crashed={}", context.name(), peer, evidence);
         }
-        return !known.crashed;
+        return !known.hasCrashed();
     }
 
     /** A link with a node has broken, or the node has crashed. */
@@ -123,17 +120,16 @@ final class LinkEvents {
         if (loss == PeerLoss.LINK) {
             on.outgoing(peer, false);
         }
-        if (known == null || known.path != on) {
+        if (known == null || known.path() != on) {
             epochs.otherLink(peer, on, false, context.now());
             return;
         }
         if (loss == PeerLoss.INCARNATION) {
             peers.crashed(known);
         } else if (loss == PeerLoss.PORT) {
-            known.refuses = true;
+            known.connectionRefused();
         } else {
-            known.outUp = false;
-            known.outbox.clear();
+            known.linkDown();
         }
         peers.touch();
     }

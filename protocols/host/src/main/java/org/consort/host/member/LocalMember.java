@@ -611,7 +611,7 @@ public final class LocalMember {
         }
         boolean agreed = state.excluded().isPresent() || state.isAlone();
         // An exclusion after the end of this member's epoch has not changed the view.
-        crashReports.announceEnd(agreed && peers.members().stream().noneMatch(peer -> peer.epoch > state.epoch()));
+        crashReports.announceEnd(agreed && peers.members().stream().noneMatch(peer -> peer.epoch() > state.epoch()));
         if (end == End.LEFT && agreed) {
             return true;
         }

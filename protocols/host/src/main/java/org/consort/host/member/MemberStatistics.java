@@ -114,7 +114,7 @@ final class MemberStatistics implements MembershipListener {
                 .mapToLong(each -> Long.parseLong(each.getValue()))
                 .sum();
         for (Peer peer : peers.members()) {
-            if (peer.outUp) {
+            if (peer.isOutboundUp()) {
                 Heard last = heard.get(peer.id);
                 long echo = last == null ? 0 : last.report().clock() + nowNanos - last.atNanos();
                 sender.send(
@@ -142,7 +142,7 @@ final class MemberStatistics implements MembershipListener {
     void heard(Peer from, MemberReport report, long nowNanos) {
         long roundTrip = report.echo() == 0 ? 0 : Math.max(0, nowNanos - report.echo());
         response.reported(from, report.responseNanos(), roundTrip);
-        if (from.member) {
+        if (from.isMember()) {
             context.memory().reported(from.id.name(), report.capacity());
         }
         heard.put(from.id, new Heard(report, nowNanos, state.lastIndex() - report.index(), roundTrip));
@@ -152,7 +152,7 @@ final class MemberStatistics implements MembershipListener {
     void announceFailure(String why) {
         ByteWriter body = new ByteWriter().putText(oneLine(why));
         for (Peer peer : peers.members()) {
-            if (peer.outUp) {
+            if (peer.isOutboundUp()) {
                 sender.send(peer.id, FrameKind.FAILURE, body, context.now());
             }
         }
@@ -160,7 +160,7 @@ final class MemberStatistics implements MembershipListener {
 
     /** Another member has sent the reason of its failure. */
     void heardFailure(Peer from, String why) {
-        if (from.member || from.left) {
+        if (from.isMember() || from.wasMember()) {
             LOG.warn("CONSORT-H111 group={} member={} has failed: {}", context.name(), from.id, oneLine(why));
         }
     }
@@ -184,7 +184,7 @@ final class MemberStatistics implements MembershipListener {
         context.memory().follow(state.view(), state.voters().ids());
         heard.keySet().removeIf(id -> !state.view().contains(id));
         for (Peer peer : peers.all()) {
-            if (peer.left && !peer.member) {
+            if (peer.wasMember() && !peer.isMember()) {
                 gone.remove(peer.id);
                 gone.put(peer.id, whyGone(peer));
             }
@@ -211,18 +211,18 @@ final class MemberStatistics implements MembershipListener {
      * A member that leaves gracefully says goodbye on its links, so that its closed port is not evidence of a crash.
      */
     private static String whyGone(Peer peer) {
-        if (peer.ejectedFromNanos != Long.MAX_VALUE) {
+        if (peer.isEjected()) {
             return "ejected";
         }
         if (peer.isGone()) {
             return "died";
         }
-        return peer.departed ? "silent" : "left";
+        return peer.hasDeparted() ? "silent" : "left";
     }
 
     private void put(Map<String, String> all, Peer peer, @Nullable Heard last, long ahead) {
-        all.put(name(peer.id, "link.to"), peer.outUp ? "up" : "down");
-        all.put(name(peer.id, "link.from"), peer.inUp ? "up" : "down");
+        all.put(name(peer.id, "link.to"), peer.isOutboundUp() ? "up" : "down");
+        all.put(name(peer.id, "link.from"), peer.isInboundUp() ? "up" : "down");
         all.put(name(peer.id, "suspected"), String.valueOf(detector.suspects(peer, context.now())));
         long responseNanos =
                 ResponseTimeout.of(peer, context.settings().timing().responseNanos());

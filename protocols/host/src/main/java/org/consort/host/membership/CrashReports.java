@@ -218,7 +218,7 @@ public final class CrashReports implements MembershipListener {
             return;
         }
         for (Peer dead : peers.members()) {
-            CrashReport report = dead.report;
+            CrashReport report = dead.crashReport();
             if (report != null) {
                 send(report, peers.members(), nowNanos);
             }
@@ -228,7 +228,7 @@ public final class CrashReports implements MembershipListener {
     private void send(CrashReport report, Collection<Peer> to, long nowNanos) {
         ByteWriter body = report.write(new ByteWriter());
         for (Peer peer : to) {
-            if (peer.outUp) {
+            if (peer.isOutboundUp()) {
                 sender.send(peer.id, FrameKind.CRASH_REPORT, body, nowNanos);
             }
         }
@@ -242,7 +242,7 @@ public final class CrashReports implements MembershipListener {
         in.atEnd();
         Peer sender = peers.find(from);
         boolean isOwn = from.equals(report.member()) || from.succeeds(report.member());
-        if (!isOwn && (sender == null || !sender.member)) {
+        if (!isOwn && (sender == null || !sender.isMember())) {
             throw new MalformedException(
                     "a crash report of " + report.member() + " from " + from + ", which is not a member");
         }
@@ -253,7 +253,7 @@ public final class CrashReports implements MembershipListener {
                     context.name(),
                     from,
                     reported.id,
-                    reported.address);
+                    reported.address());
             return;
         }
         accept(report, nowNanos);
@@ -276,7 +276,7 @@ public final class CrashReports implements MembershipListener {
             write();
         }
         Peer peer = peers.find(report.member());
-        if (context.phase() != Phase.MEMBER || peer == null || !peer.member) {
+        if (context.phase() != Phase.MEMBER || peer == null || !peer.isMember()) {
             early.put(report.member(), report);
             if (report.isOfJoiner() && context.phase() == Phase.MEMBER) {
                 // The protocol may count it already, in a view that is not committed yet.
@@ -288,20 +288,20 @@ public final class CrashReports implements MembershipListener {
             }
             return;
         }
-        if (peer.report != null) {
+        if (peer.crashReport() != null) {
             return;
         }
         LOG.info("group={} member={} crashed, as reported: {}", context.name(), peer.id, report);
-        peer.report = report;
+        peer.crashReported(report);
         peers.crashed(peer);
         checkContact(peer);
         send(report, peers.members(), nowNanos);
     }
 
     private void checkContact(Peer dead) {
-        CrashReport report = dead.report;
+        CrashReport report = dead.crashReport();
         if (report != null && report.showsContact(context.self(), state.view(), epochs.number())) {
-            dead.diedInContact = true;
+            dead.diedInContact();
             peers.touch();
         }
     }
@@ -309,7 +309,7 @@ public final class CrashReports implements MembershipListener {
     /** For the message of a blocked group: sentences about the members that seem to have crashed without a report. Empty if there are none, or if the log is on disk. */
     public String missingReports() {
         String names = peers.members().stream()
-                .filter(peer -> peer.refuses && !peer.crashed && peer.report == null)
+                .filter(peer -> peer.refusesConnections() && !peer.hasCrashed() && peer.crashReport() == null)
                 .map(peer -> peer.id.name())
                 .sorted()
                 .collect(Collectors.joining(", "));

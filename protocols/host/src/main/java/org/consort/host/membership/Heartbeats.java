@@ -51,13 +51,14 @@ public final class Heartbeats implements MembershipListener {
         for (Peer peer : peers.all()) {
             // To a member, any frame is a sign of life. Other nodes need to know this member's view, and so does a
             // member now and then.
-            boolean silent = nowNanos - peer.lastSentNanos >= intervalNanos;
-            boolean unsaid = nowNanos - peer.lastHeartbeatNanos >= (peer.member ? SAID_FACTOR : 1) * intervalNanos;
-            if (peer.outUp && (peer.member && silent || unsaid)) {
-                peer.lastHeartbeatNanos = nowNanos;
-                if (peer.departed || peer.reportedSuspect) {
+            boolean silent = nowNanos - peer.lastSentNanos() >= intervalNanos;
+            boolean unsaid =
+                    nowNanos - peer.lastHeartbeatNanos() >= (peer.isMember() ? SAID_FACTOR : 1) * intervalNanos;
+            if (peer.isOutboundUp() && (peer.isMember() && silent || unsaid)) {
+                peer.heartbeatSent(nowNanos);
+                if (peer.hasDeparted() || peer.isSuspected()) {
                     // It may have forgotten this member and closed its link to here. Without that link it can't answer.
-                    ByteWriter address = new ByteWriter().putText(peer.path.address);
+                    ByteWriter address = new ByteWriter().putText(peer.path().address);
                     sender.send(peer.id, FrameKind.APPROACH, address, nowNanos);
                 }
                 sender.send(peer.id, FrameKind.HEARTBEAT, to(peer).write(new ByteWriter()), nowNanos);
@@ -73,7 +74,7 @@ public final class Heartbeats implements MembershipListener {
     /** Sends a heartbeat to all linked members immediately, since something changed that they wait for. */
     public void sendNow() {
         for (Peer peer : peers.members()) {
-            if (peer.outUp) {
+            if (peer.isOutboundUp()) {
                 sender.send(peer.id, FrameKind.HEARTBEAT, to(peer).write(new ByteWriter()), context.now());
             }
         }
@@ -88,11 +89,11 @@ public final class Heartbeats implements MembershipListener {
         // Members that this one suspects don't count when two lines compare their sizes.
         long now = context.now();
         long gone = peers.members().stream()
-                .filter(member -> member.crashed || detector.suspects(member, now))
+                .filter(member -> member.hasCrashed() || detector.suspects(member, now))
                 .count();
 
         Lineage lineage = state.lineage();
-        long theirs = peer.viewLine == view.line() ? peer.viewNumber : 0;
+        long theirs = peer.viewLine() == view.line() ? peer.viewNumber() : 0;
         StateCopy.Side side = new StateCopy.Side(
                 lineage.origin(),
                 lineage.entries(),

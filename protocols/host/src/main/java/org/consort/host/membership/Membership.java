@@ -274,7 +274,7 @@ public final class Membership {
      * good as proof of a crash. The last living member of a view stays, since the group's state would be lost with it.
      */
     public void endUnlessAlone(String why) {
-        if (context.phase() == Phase.MEMBER && peers.members().stream().allMatch(peer -> peer.crashed)) {
+        if (context.phase() == Phase.MEMBER && peers.members().stream().allMatch(Peer::hasCrashed)) {
             context.status()
                     .state(Group.State.BLOCKED, why + "; it stays, since no other member has the group's state");
             return;

@@ -137,7 +137,7 @@ public final class VoterChanges {
         Optional<MemberId> member = voter.memberOf(state.view()).map(Member::id);
         return member.equals(Optional.of(context.self()))
                 || member.map(peers::find)
-                        .filter(peer -> !peer.isGone() && !peer.reportedSuspect)
+                        .filter(peer -> !peer.isGone() && !peer.isSuspected())
                         .isPresent();
     }
 
@@ -180,7 +180,9 @@ public final class VoterChanges {
         List<VoterId> expected = read(in);
         List<VoterId> wanted = read(in);
         in.atEnd();
-        if (context.phase() == Phase.MEMBER && from.member && context.security().mayChange(from.id.name())) {
+        if (context.phase() == Phase.MEMBER
+                && from.isMember()
+                && context.security().mayChange(from.id.name())) {
             state.protocol().changeVoters(expected, wanted, nowNanos);
         }
     }

@@ -95,7 +95,7 @@ public final class PartitionMerge implements MembershipListener {
         if (context.phase() != Phase.MEMBER || !theirs.copy().isMember()) {
             return;
         }
-        boolean isNews = from.viewLine != theirs.line() || from.viewNumber != theirs.number();
+        boolean isNews = from.viewLine() != theirs.line() || from.viewNumber() != theirs.number();
         from.setView(theirs.line(), theirs.number());
         if (state.excluded().isPresent() && (theirs.copy().kind() == Kind.ACTIVE || isInLaterEpoch(theirs))) {
             askToYield(from, nowNanos);
@@ -180,7 +180,7 @@ public final class PartitionMerge implements MembershipListener {
     /** Another line, or another side of this one. */
     private void meet(Peer from, Heartbeat theirs, long nowNanos) {
         boolean forced = RecoveryPolicy.isSuperseded(state.describe(), theirs.copy());
-        if (from.member && !forced && state.forceable().isEmpty()) {
+        if (from.isMember() && !forced && state.forceable().isEmpty()) {
             // It has left this member's view, and the protocol does not know that yet: it has to form a view without it
             // first.
             detector.complain(from.id, "it continued on another line without this member", nowNanos);
@@ -261,12 +261,12 @@ public final class PartitionMerge implements MembershipListener {
             return;
         }
         // A member of this view may yield only if it is stuck in an earlier epoch.
-        if (from.member && (!isSameSide(theirs) || theirs.copy().epoch() >= state.epoch())) {
+        if (from.isMember() && (!isSameSide(theirs) || theirs.copy().epoch() >= state.epoch())) {
             return;
         }
         boolean isExcluded = state.excluded().isPresent();
         if (isSameSide(theirs)) {
-            if (theirs.number() >= state.view().number() && !from.member
+            if (theirs.number() >= state.view().number() && !from.isMember()
                     || isExcluded && state.stalled().isEmpty()) {
                 return;
             }
@@ -376,7 +376,8 @@ public final class PartitionMerge implements MembershipListener {
         for (String seed : addresses) {
             TransportAddress address = paths.address(seed);
             if (peers.all().stream()
-                    .noneMatch(p -> p.outUp && p.path.address(p.address).equals(address))) {
+                    .noneMatch(p ->
+                            p.isOutboundUp() && p.path().address(p.address()).equals(address))) {
                 paths.greet(address);
             }
         }
@@ -393,7 +394,7 @@ public final class PartitionMerge implements MembershipListener {
 
     /** A link to a node that isn't a member is up. That node has to connect back before it can answer. */
     public void linked(Peer peer, long nowNanos) {
-        sender.send(peer.id, FrameKind.APPROACH, new ByteWriter().putText(peer.path.address), nowNanos);
+        sender.send(peer.id, FrameKind.APPROACH, new ByteWriter().putText(peer.path().address), nowNanos);
         sender.send(peer.id, FrameKind.HEARTBEAT, heartbeats.to(peer).write(new ByteWriter()), nowNanos);
     }
 
@@ -425,7 +426,7 @@ public final class PartitionMerge implements MembershipListener {
      */
     private void approachMembers(long nowNanos) {
         for (Peer peer : peers.members()) {
-            if (peer.outUp) {
+            if (peer.isOutboundUp()) {
                 linked(peer, nowNanos);
             }
         }

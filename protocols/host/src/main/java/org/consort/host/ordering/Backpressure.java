@@ -70,7 +70,7 @@ public final class Backpressure {
             return true;
         }
         for (Peer peer : peers.all()) {
-            if (peer.slowUntilNanos > nowNanos && peer.member) {
+            if (peer.isSlow(nowNanos) && peer.isMember()) {
                 return true;
             }
         }
@@ -79,7 +79,7 @@ public final class Backpressure {
 
     /** A member reports that it can't keep up, or that it can again. It repeats the notice, since one may be lost. */
     public void notice(Peer from, boolean slow, long nowNanos) {
-        from.slowUntilNanos = slow ? nowNanos + noticeNanos : Long.MIN_VALUE;
+        from.announcedSlow(slow ? nowNanos + noticeNanos : Long.MIN_VALUE);
     }
 
     /**
@@ -128,7 +128,7 @@ public final class Backpressure {
     public void writesLimited(Peer from, ByteReader in, long nowNanos) {
         long bytesPerSecond = in.getLong(1, Long.MAX_VALUE);
         in.atEnd();
-        if (from.member) {
+        if (from.isMember()) {
             pacer.limit(from.id, bytesPerSecond, nowNanos);
         }
     }

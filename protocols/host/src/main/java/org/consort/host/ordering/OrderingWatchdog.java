@@ -82,7 +82,7 @@ public final class OrderingWatchdog {
             return behind;
         }
         List<String> pausing = peers.members().stream()
-                .filter(peer -> peer.sign != null && peer.sign.isPausing(nowNanos))
+                .filter(peer -> peer.isPausing(nowNanos))
                 .map(peer -> peer.id.name())
                 .toList();
         if (!pausing.isEmpty()) {
@@ -101,7 +101,7 @@ public final class OrderingWatchdog {
         List<String> names = !pauses.isPaused()
                 ? List.of()
                 : peers.members().stream()
-                        .filter(peer -> peer.epoch < state.epoch())
+                        .filter(peer -> peer.epoch() < state.epoch())
                         .map(peer -> peer.id.name())
                         .toList();
         if (names.isEmpty()) {

@@ -61,7 +61,7 @@ public final class FailureDetector {
     public void complain(MemberId member, String why, long nowNanos) {
         Peer peer = peers.find(member);
         // A member that announced a pause does nothing for a while, and needs some time when it is back.
-        if (peer != null && peer.member && !silence.isForgiven(member, nowNanos)) {
+        if (peer != null && peer.isMember() && !silence.isForgiven(member, nowNanos)) {
             if (peer.complaintUntilNanos <= nowNanos) {
                 LOG.info("group={} member={} suspected=true why=\"{}\"", context.name(), member, why);
                 context.counters().add(Count.COMPLAINTS);
@@ -130,9 +130,9 @@ public final class FailureDetector {
 
     private boolean firstHand(Peer peer, long nowNanos) {
         SilenceDetector.Sign sign = peer.sign;
-        return peer.refuses
+        return peer.refusesConnections()
                 || sign != null && sign.isSuspected()
                 || peer.complaintUntilNanos > nowNanos
-                || peer.ejectedFromNanos <= nowNanos;
+                || peer.isEjectionOverdue(nowNanos);
     }
 }

@@ -58,7 +58,7 @@ public final class FrameSender {
     /** Sends a protocol's frame on its network path, after the few host frames that are waiting: otherwise a busy protocol would starve them. */
     public Offer protocol(MemberId to, NetworkPath path, Frame filled, long nowNanos) {
         Peer peer = peers.find(to);
-        if (peer == null || peer.path != path) {
+        if (peer == null || peer.path() != path) {
             return path.channel.offer(to, filled);
         }
         if (!flush(peer, nowNanos)) {
@@ -95,7 +95,7 @@ public final class FrameSender {
     /** Sends to all other members of the view. */
     public void toMembers(int kind, ByteWriter body, long nowNanos) {
         for (Peer peer : peers.all()) {
-            if (peer.member && peer.outUp) {
+            if (peer.isMember() && peer.isOutboundUp()) {
                 send(peer.id, kind, body, nowNanos);
             }
         }
@@ -114,7 +114,7 @@ public final class FrameSender {
         }
         Peer peer = peers.find(to);
         if (peer != null) {
-            peer.lastSentNanos = nowNanos;
+            peer.frameSent(nowNanos);
         }
         return true;
     }

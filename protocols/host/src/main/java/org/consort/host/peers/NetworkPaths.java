@@ -270,7 +270,7 @@ public final class NetworkPaths {
     }
 
     private static boolean isMetHere(@Nullable Peer peer, NetworkPath path) {
-        return peer != null && !peer.member && peer.path == path;
+        return peer != null && !peer.isMember() && peer.path() == path;
     }
 
     /** This path is not needed after all. */

@@ -57,7 +57,7 @@ public final class Peers {
     public List<Peer> members() {
         List<Peer> members = new ArrayList<>(all.size());
         for (Peer peer : all.values()) {
-            if (peer.member) {
+            if (peer.isMember()) {
                 members.add(peer);
             }
         }
@@ -78,13 +78,13 @@ public final class Peers {
     /** The network path to a node: the one that it is reached over, otherwise the main one. */
     public NetworkPath pathTo(MemberId id) {
         Peer peer = find(id);
-        return peer == null ? main : peer.path;
+        return peer == null ? main : peer.path();
     }
 
     /** Whether a node is known, and reached over this path. */
     public boolean isReachedOver(NetworkPath path, MemberId id) {
         Peer peer = find(id);
-        return peer != null && peer.path == path;
+        return peer != null && peer.path() == path;
     }
 
     /** Stays connected to a node for some time, at an address on the path that it is reached over. */
@@ -95,9 +95,8 @@ public final class Peers {
     /** Stays connected to a node over this path; a member of the view keeps its current path. */
     public Peer lease(MemberId id, NetworkPath path, String address, long untilNanos) {
         Peer known = find(id);
-        Peer peer = known != null && known.member && known.path != path ? known : make(id, path, address);
-        peer.leaseUntilNanos = Math.max(peer.leaseUntilNanos, untilNanos);
-        peer.parting = false;
+        Peer peer = known != null && known.isMember() && known.path() != path ? known : make(id, path, address);
+        peer.lease(untilNanos);
         return peer;
     }
 
@@ -109,27 +108,14 @@ public final class Peers {
     public List<String> enter(View view, long nowNanos) {
         List<String> fell = new ArrayList<>();
         for (Peer peer : all.values()) {
-            if (peer.member && !view.contains(peer.id)) {
-                boolean suspect = peer.reportedSuspect || peer.crashed;
-                peer.member = false;
-                peer.left = true;
-                peer.departed = suspect && !peer.crashed;
-                // The protocol's last frames to it, especially the one that excludes it, must still arrive.
-                peer.leaseUntilNanos = Math.max(peer.leaseUntilNanos, nowNanos + graceNanos);
-                peer.parting = !peer.departed;
-                peer.resetReported();
-                peer.slowUntilNanos = Long.MIN_VALUE;
-                if (suspect || peer.disputedUntilNanos > nowNanos || peer.ejectedFromNanos != Long.MAX_VALUE) {
-                    fell.add(peer.id.name());
-                }
+            if (peer.isMember() && !view.contains(peer.id) && peer.leftView(nowNanos, graceNanos)) {
+                fell.add(peer.id.name());
             }
         }
         for (Member member : view.members()) {
             if (!member.id().equals(self)) {
                 Peer peer = make(member.id(), main, member.addresses().getOrDefault(main.transport, ""));
-                peer.member = true;
-                peer.parting = false;
-                peer.departed = false;
+                peer.enteredView();
                 peer.sign = silence.watch(member.id(), nowNanos);
             }
         }
@@ -144,24 +130,20 @@ public final class Peers {
      * connected to them.
      */
     public void leaveBehind() {
-        for (Peer peer : all.values()) {
-            if (peer.parting || !peer.member && !peer.crashed) {
-                peer.departed = !peer.crashed;
-                peer.parting = false;
-            }
-        }
+        all.values().forEach(Peer::leftBehind);
     }
 
     private void forgetOldDeparted(View view) {
         List<Peer> departed = new ArrayList<>();
         for (Peer peer : all.values()) {
-            peer.departed &= !isSucceeded(peer.id, view);
-            if (peer.departed) {
+            if (isSucceeded(peer.id, view)) {
+                peer.giveUp();
+            } else if (peer.hasDeparted()) {
                 departed.add(peer);
             }
         }
         for (int i = 0; i < departed.size() - DEPARTED_LIMIT; i++) {
-            departed.get(i).departed = false;
+            departed.get(i).giveUp();
         }
     }
 
@@ -178,33 +160,28 @@ public final class Peers {
     public void inbound(MemberId id, NetworkPath path, boolean up) {
         path.incoming(id, up);
         Peer peer = find(id);
-        if (peer != null && peer.path == path) {
-            peer.inUp = up;
-            peer.refuses &= !up;
-            if (peer.parting && !up) {
-                peer.leaseUntilNanos = Long.MIN_VALUE;
-            }
+        if (peer != null && peer.path() == path) {
+            peer.inboundChanged(up);
         }
     }
 
     /** There is proof that a node's process has ended. */
     public void crashed(Peer peer) {
-        peer.crashed = true;
-        peer.departed = false;
+        peer.crashed();
         touch();
     }
 
     /** Closes links that are no longer needed. */
     public void expire(long nowNanos) {
         all.values().removeIf(peer -> {
-            if (!peer.member) {
+            if (!peer.isMember()) {
                 silence.forget(peer.id);
                 peer.sign = null;
             }
-            if (peer.wanted(nowNanos)) {
+            if (peer.isWanted(nowNanos)) {
                 return false;
             }
-            peer.path.disconnect(peer.id);
+            peer.path().disconnect(peer.id);
             return true;
         });
         lastFound = null;
@@ -212,41 +189,22 @@ public final class Peers {
 
     /** Whether a node that left the view may be alive elsewhere. */
     public boolean anyDeparted() {
-        return all.values().stream().anyMatch(peer -> peer.departed);
+        return all.values().stream().anyMatch(peer -> peer.hasDeparted());
     }
 
     /** Addresses of the members of the view and of those that departed. */
     public List<String> addresses() {
         return all.values().stream()
-                .filter(peer -> !peer.address.isEmpty())
-                .map(peer -> peer.path.address(peer.address).toString())
+                .filter(peer -> !peer.address().isEmpty())
+                .map(peer -> peer.path().address(peer.address()).toString())
                 .toList();
     }
 
     private Peer make(MemberId id, NetworkPath path, String address) {
         Peer peer = all.computeIfAbsent(id, unknown -> new Peer(unknown, path));
-        if (peer.path != path && !address.isEmpty()) {
-            peer.path.disconnect(id);
-            // A closed port on the old path proves nothing on this one.
-            peer.refuses = false;
-            settle(peer, path, "");
-        }
-        peer.inUp = peer.path.leadsFrom(id);
-        if (!address.isEmpty() && !address.equals(peer.address)) {
-            peer.address = address;
-            peer.path.connect(id, address);
-        }
+        dirty |= peer.path() != path && !address.isEmpty();
+        peer.connect(path, address);
         return peer;
-    }
-
-    private void settle(Peer peer, NetworkPath path, String address) {
-        peer.path = path;
-        peer.address = address;
-        peer.outUp = path.leadsTo(peer.id);
-        peer.inUp = path.leadsFrom(peer.id);
-        peer.refuses |= path.isRefusedBy(peer.id);
-        peer.outbox.clear();
-        dirty = true;
     }
 
     /** The members of the view are reached over another network path from now on, whose links are up already. Other nodes keep their paths. */
@@ -254,10 +212,10 @@ public final class Peers {
         main = to;
         for (Member member : view.members()) {
             Peer peer = find(member.id());
-            if (peer != null && peer.member) {
-                settle(peer, to, member.addresses().getOrDefault(to.transport, ""));
-                to.connect(peer.id, peer.address);
-                peer.reportedUp = peer.outUp;
+            if (peer != null && peer.isMember()) {
+                peer.migrate(to, member.addresses().getOrDefault(to.transport, ""));
+                peer.markReported(Peer.Fact.LINK_UP, peer.isOutboundUp());
+                touch();
             }
         }
     }
@@ -265,9 +223,9 @@ public final class Peers {
     /** A transport is open again: gives its path to the nodes that lost theirs when it was closed. */
     public void reroute(NetworkPath path) {
         for (Peer peer : all.values()) {
-            if (!peer.path.isOpen() && peer.path.transport.equals(path.transport)) {
-                settle(peer, path, peer.address);
-                path.connect(peer.id, peer.address);
+            if (!peer.path().isOpen() && peer.path().transport.equals(path.transport)) {
+                peer.migrate(path, peer.address());
+                touch();
             }
         }
     }

@@ -308,7 +308,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
                         recoveredLog().map(RecoveredLog::base))
                 .write(new ByteWriter());
         for (Peer peer : peers.all()) {
-            if (peer.outUp) {
+            if (peer.isOutboundUp()) {
                 sender.send(peer.id, FrameKind.RECOVERY_ANNOUNCEMENT, body, nowNanos);
             }
         }

@@ -145,7 +145,7 @@ final class RecoveringEpoch implements ProtocolContext {
                 continue;
             }
             Peer peer = peers.find(one.getValue());
-            NetworkPath over = peer != null && peer.outUp ? peer.path : null;
+            NetworkPath over = peer != null && peer.isOutboundUp() ? peer.path() : null;
             NetworkPath before = toldUp.get(one.getValue());
             if (before != null && before != over) {
                 toldUp.remove(one.getValue());

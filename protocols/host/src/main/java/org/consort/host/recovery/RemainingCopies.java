@@ -171,7 +171,7 @@ public final class RemainingCopies {
                 .member(name)
                 .map(Member::id)
                 .map(peers::find)
-                .filter(peer -> peer.outUp && !peer.isGone() && !peer.reportedSuspect)
+                .filter(peer -> peer.isOutboundUp() && !peer.isGone() && !peer.isSuspected())
                 .isPresent();
     }
 
@@ -245,6 +245,6 @@ public final class RemainingCopies {
     /** The number of the view that a member is in, as far as it has reported. */
     private long viewNumber(Member member) {
         Peer peer = peers.find(member.id());
-        return peer == null ? state.view().number() : peer.viewNumber;
+        return peer == null ? state.view().number() : peer.viewNumber();
     }
 }

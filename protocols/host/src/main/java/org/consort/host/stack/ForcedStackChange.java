@@ -182,8 +182,8 @@ public final class ForcedStackChange {
         ByteWriter ask = new ForceFrame.Ask(begun.token, state.view().line(), begun.submissionsWait, begun.stack)
                 .write(new ByteWriter());
         for (Peer peer : peers.all()) {
-            boolean asks = peer.member || recovery.isSeeking();
-            if (asks && peer.outUp && !peer.crashed) {
+            boolean asks = peer.isMember() || recovery.isSeeking();
+            if (asks && peer.isOutboundUp() && !peer.hasCrashed()) {
                 begun.asked.add(peer.id);
                 sender.send(peer.id, FrameKind.FORCE, ask, context.now());
             }

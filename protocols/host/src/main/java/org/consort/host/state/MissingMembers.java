@@ -33,7 +33,7 @@ public final class MissingMembers {
     public void entered(View view) {
         for (Member member : lastMembers) {
             Peer peer = peers.find(member.id());
-            if (!view.contains(member.id()) && (peer == null || !peer.crashed)) {
+            if (!view.contains(member.id()) && (peer == null || !peer.hasCrashed())) {
                 add(member);
             }
         }

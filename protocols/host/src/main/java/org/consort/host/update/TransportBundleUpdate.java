@@ -95,7 +95,7 @@ public final class TransportBundleUpdate {
 
     private void announce(long now) {
         for (Peer peer : peers.all()) {
-            if (mustAcknowledge(peer) && peer.outUp) {
+            if (mustAcknowledge(peer) && peer.isOutboundUp()) {
                 ByteWriter body = new ByteWriter()
                         .putLong(token)
                         .putLong(context.settings().replaceNanos());
@@ -117,8 +117,8 @@ public final class TransportBundleUpdate {
      * for another reason.
      */
     private boolean mustAcknowledge(Peer peer) {
-        boolean linked = peer.outUp || peer.inUp;
-        return !peer.isGone() && !acknowledgedBy.contains(peer.id) && (peer.member || peer.departed || linked);
+        boolean linked = peer.isOutboundUp() || peer.isInboundUp();
+        return !peer.isGone() && !acknowledgedBy.contains(peer.id) && (peer.isMember() || peer.hasDeparted() || linked);
     }
 
     private void freezeIfAcknowledged() {
@@ -168,7 +168,7 @@ public final class TransportBundleUpdate {
         long its = in.getLong();
         long most = in.getLong();
         in.atEnd();
-        from.away = most > 0;
+        from.announcedAway(most > 0);
         detector.pauseAnnounced(from, most, nowNanos);
         sender.send(from.id, FrameKind.AWAY_HEARD, new ByteWriter().putLong(its), nowNanos);
     }
