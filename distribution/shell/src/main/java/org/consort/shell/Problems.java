@@ -187,7 +187,12 @@ public final class Problems {
                 found.add(new Problem(
                         "group '" + name + "' is not open: "
                                 + why.map(text -> text.replaceFirst("^\\S+ group=\\S+ can't be joined: ", ""))
-                                        .orElse("its node, transport or protocol is not available yet"),
+                                        .orElse("its node, transport or protocol"
+                                                + Optional.ofNullable(each.getProperties()
+                                                                .get("protocol"))
+                                                        .map(type -> " '" + type + "'")
+                                                        .orElse("")
+                                                + " is not available yet. If a bundle was removed, install it again"),
                         why.isPresent()));
             }
         }

@@ -146,7 +146,10 @@ class ProtocolExceptionTest {
         public void founded(VirtualClock clock) {
             Process a = processes.get("a");
             a.after(correctedMillis, () -> isCorrected = true);
-            a.after(11_000, () -> wasBlockedAfterForce = a.group().status().has(Group.Condition.Kind.PROTOCOL_FAILED));
+            a.after(
+                    11_000,
+                    () -> wasBlockedAfterForce = a.group().status().has(Group.Condition.Kind.PROTOCOL_FAILED)
+                            && a.group().status().hasLastCopy());
         }
 
         @Override

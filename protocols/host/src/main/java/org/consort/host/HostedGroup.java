@@ -290,7 +290,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     /** See {@link ConsortNode#hasLastCopy}. */
     boolean hasLastCopy() {
         LocalMember of = local;
-        if (retained.index() > 0) {
+        if (retained.isOnlyInMemory()) {
             return true;
         }
         if (of == null) {
@@ -384,7 +384,8 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     public Status status() {
         Optional<LocalMember> member = local();
         return hangs.correct(status.snapshot(
-                retained.index() > 0 || member.filter(LocalMember::hasLastCopy).isPresent(),
+                retained.isOnlyInMemory()
+                        || member.filter(LocalMember::hasLastCopy).isPresent(),
                 Duration.ofNanos(host.settings().timing().suspicionNanos()),
                 member.map(LocalMember::threadSilence).orElse(Duration.ZERO)));
     }

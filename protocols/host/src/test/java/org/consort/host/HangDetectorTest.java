@@ -86,7 +86,7 @@ class HangDetectorTest {
 
         wakes.complete(null);
         while (thread.isAlive() && LockSupport.getBlocker(thread) != guard) {
-            Thread.yield();
+            Thread.onSpinWait();
         }
         assertFalse(reached.isDone());
     }

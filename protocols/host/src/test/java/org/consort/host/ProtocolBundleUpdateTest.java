@@ -158,7 +158,7 @@ class ProtocolBundleUpdateTest {
     }
 
     @Test
-    void a_member_that_is_cut_off_from_the_others_can_not_let_go() {
+    void a_member_that_is_cut_off_from_the_others_ends_and_retains_its_state() {
         cluster.settings = cluster.settings.with("replace.limit.ms", "3000");
         cluster.startAll("a", "b", "c");
         cluster.network.cut("at-b", "at-a");
@@ -166,6 +166,8 @@ class ProtocolBundleUpdateTest {
         cluster.network.cut("at-b", "at-c");
         cluster.network.cut("at-c", "at-b");
 
-        assertFalse(cluster.replaced(begin("b")));
+        assertTrue(cluster.replaced(begin("b")));
+        assertEquals(Group.State.JOINING, cluster.group("b").state());
+        assertTrue(cluster.group("b").status().hasLastCopy());
     }
 }

@@ -18,6 +18,7 @@ import org.consort.GroupSettings;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
+import org.consort.StackChangeResult;
 import org.consort.View;
 import org.consort.host.modules.InstalledProtocol;
 import org.consort.spi.MalformedException;
@@ -163,7 +164,9 @@ class ProtocolFailureTest {
         cluster.groups.forEach((name, group) -> assertTrue(cluster.replaced(ConsortNode.moduleRemoving(
                 group, cluster.modules.get(name).protocols.remove(1)))));
         cluster.network.run(60_000);
-        assertInstanceOf(Outcome.Done.class, force(SOUND));
+        var forced = (StackChangeResult)
+                assertInstanceOf(Outcome.Done.class, force(SOUND)).value();
+        assertEquals(List.of(), forced.missing());
         assertContinuesWith("sequencer", "before");
     }
 

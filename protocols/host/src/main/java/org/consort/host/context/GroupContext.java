@@ -62,6 +62,13 @@ public record GroupContext(
                 .toList();
     }
 
+    /** Whether this protocol has failed, and is gone or can't even read its log. */
+    public boolean isLogUnreadable(String protocol) {
+        return status.failureOf(protocol)
+                .filter(failure -> failure.isLogUnreadable() || modules.isAway(protocol))
+                .isPresent();
+    }
+
     /** The network path on which this node would found the group: its transport, at its security level. */
     public String path() {
         return security.configured(asked.transport());

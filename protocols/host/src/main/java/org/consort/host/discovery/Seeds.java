@@ -305,7 +305,7 @@ public final class Seeds {
     }
 
     /** Names of the nodes that are not in the group either. */
-    private List<String> others() {
+    public List<String> others() {
         return all.values().stream()
                 .filter(seed -> seed.status == Status.NOT_IN)
                 .flatMap(seed -> seed.id.stream())

@@ -3,6 +3,7 @@ package org.consort.host.join;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Force;
 import org.consort.Outcome;
@@ -127,7 +128,11 @@ final class RetainedStateRestart {
         if (context.phase() != Phase.JOINING) {
             return;
         }
-        Set<String> others = state.retained().others();
+        Set<String> others = new TreeSet<>(state.retained().others());
+        if (forced.filter(request -> request.how() == Force.IF_BLOCKED).isPresent()) {
+            // Those that have answered have no newer state.
+            others.removeAll(search.seeds().others());
+        }
         String transport = head.stack().transport();
         if (!transport.equals(state.mainPath().transport) && redirect.isPossible(transport)) {
             search.pause(context.now());
@@ -166,7 +171,7 @@ final class RetainedStateRestart {
         return ". This node has retained the group's state up to entry "
                 + state.retained().index()
                 + ". If nobody has newer state, continue with it: consort shell \"stack set " + context.name()
-                + " " + state.namedStack().protocol() + " --force\"";
+                + " " + (hasProtocolFailed() ? "PROTOCOL" : state.namedStack().protocol()) + " --force\"";
     }
 
     /** An operator knows that nobody else has newer state. Returns false if this node has retained none. */

@@ -13,15 +13,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.GroupSettings;
 import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.host.ConsortNode;
+import org.consort.host.RejoinPermit;
 import org.consort.host.log.VersionLevels;
 import org.consort.spi.Blocking;
 import org.consort.spi.model.ModelFactory;
+import org.consort.spi.protocol.ProtocolFactory;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -65,7 +68,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
     private boolean closed;
     private volatile boolean wrong;
     /** Whether the group has to be joined again for what is configured now. */
-    private volatile boolean postponed;
+    private final AtomicBoolean postponed = new AtomicBoolean();
 
     /**
      * Begins to wait for modules.
@@ -111,8 +114,8 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
         boolean wasWrong = wrong;
         wrong = false;
         if (stack.changed(next, node.modules().protocolTypes()) == StackConfigSync.Change.REJOIN || wasWrong) {
-            if (hasLastCopy()) {
-                postponed = true;
+            postponed.set(true);
+            if (hasLastCopy() || !joined().map(GroupComponent::mayLeave).orElse(true) || !postponed.getAndSet(false)) {
                 return;
             }
             LOG.info("group={} is joined again with the current configuration", next.name());
@@ -128,6 +131,17 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
                 settings().name(),
                 configuration.get(Constants.SERVICE_PID),
                 why.getMessage());
+    }
+
+    private static boolean mayLeave(Group group) {
+        boolean may = group.state() != Group.State.ACTIVE
+                || group.view().size() == 1
+                || Blocking.join(
+                        RejoinPermit.request(group).completeOnTimeout(false, REPLACE_SECONDS, TimeUnit.SECONDS));
+        if (!may) {
+            LOG.info("group={} applies its new configuration after another member has left", group.name());
+        }
+        return may;
     }
 
     /** If this node left now, the group's data would be lost. */
@@ -163,6 +177,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
             Group joined = node.join(settings());
             group = Optional.of(joined);
             stack.joined(joined);
+            RejoinPermit.serve(joined);
             service = Optional.of(bundles.registerService(
                     Group.class.getName(), node.clients().service(facade -> facade.apply(joined)), properties()));
             // Components are activated on the registering thread, and may wait for the group.
@@ -253,7 +268,8 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
             return false;
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn("CONSORT-H702 group={} has not released {} in time", from.name(), module, e);
-            return false;
+            // If the protocol hangs, the watchdog ends the member. Leaving would discard the state.
+            return module instanceof ProtocolFactory;
         }
     }
 
@@ -323,9 +339,14 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
 
     /** Uses a changed configuration as soon as another member has the group's data. */
     private void changeLater(View view) {
-        if (postponed && view.size() > 1) {
-            postponed = false;
-            joined().ifPresent(one -> rejoining(() -> rejoin(one)));
+        if (postponed.get() && view.size() > 1) {
+            joined().ifPresent(one -> {
+                var unused = RejoinPermit.request(one).thenAccept(isGranted -> {
+                    if (isGranted && postponed.getAndSet(false)) {
+                        rejoining(() -> rejoin(one));
+                    }
+                });
+            });
         }
     }
 

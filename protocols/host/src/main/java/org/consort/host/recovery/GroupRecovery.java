@@ -181,8 +181,8 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
             return;
         }
         line = newest.view().line();
-        boolean usesSpare =
-                state.retained().logFound(newest) && isUnreadable(newest.stack().protocol());
+        boolean usesSpare = state.retained().logFound(newest)
+                && context.group().isLogUnreadable(newest.stack().protocol());
         state.retained().makeRoom();
 
         context.explain("this node is restoring the state of its models from its log");
@@ -204,21 +204,16 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
                 e -> context.finish(End.FAILED, "the state in this node's log can't be restored: " + e));
     }
 
-    private boolean isUnreadable(String protocol) {
-        return context.status()
-                .failureOf(protocol)
-                .filter(failure ->
-                        failure.isLogUnreadable() || context.modules().isAway(protocol))
-                .isPresent();
-    }
-
     // ---- 3. resume the protocol
 
     private void restored(EpochLogFiles files, GroupSnapshot.Head head) {
         step = Step.SEEKING;
         Optional<String> missing = state.adopt(head);
         if (missing.isPresent()) {
-            context.finish(End.FAILED, "the group can't be recovered from this node's log: " + missing.get());
+            context.finish(
+                    End.FAILED,
+                    "the group can't be recovered from this node's log: " + missing.get()
+                            + ". Install what wrote the log");
             return;
         }
         try {
@@ -232,7 +227,8 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     }
 
     private void resume(EpochLogFiles files, GroupSnapshot.Head head) {
-        RecoveringEpoch recovering = create(!isUnreadable(head.stack().protocol()));
+        RecoveringEpoch recovering =
+                create(!context.group().isLogUnreadable(head.stack().protocol()));
         Protocol machine = recovering.machine();
         recovering.setLog(storage.reopen(files, machine));
         if (!isLogUnread()) {
@@ -241,9 +237,9 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         }
         if (recovering.isReadOnly()) {
             storage.end();
-            // If this fails, it should do so before a forced change relies on it.
-            machine.salvage();
         }
+        // If this fails, it should do so before a forced change relies on it.
+        machine.salvage();
         head.view().members().stream()
                 .flatMap(member -> TransportAddress.of(member).stream())
                 .forEach(address -> search.learn(address.seenFrom(state.mainPath().transport)));
@@ -452,9 +448,10 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
             return;
         }
         if (present.isReadOnly()) {
-            context.explain(
-                    "this node keeps the group's log, and waits for a running member. If there is none, update the protocol's bundle, restart the nodes, or continue with another durable protocol, for example: consort shell \"stack set "
-                            + context.name() + " quorum storage=durable --force\"");
+            context.explain("this node keeps the group's log, and waits for a running member. "
+                    + (isLogUnread() ? "Don't restart it, because the protocol can't read the log. " : "")
+                    + "If there is no member, install a corrected bundle, or continue with another durable protocol, for example: consort shell \"stack set "
+                    + context.name() + " quorum storage=durable --force\"");
             return;
         }
         if (durableStack.isPresent()) {

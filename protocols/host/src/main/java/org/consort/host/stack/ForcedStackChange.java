@@ -332,7 +332,7 @@ public final class ForcedStackChange {
             }
             if (refusal.isEmpty() && each.getValue().isLogUnread() && !now.insists) {
                 refusal = "the protocol can't read the log of " + name
-                        + ". Update its bundle, or add --insist to continue with the newest state that a node has applied. That loses acknowledged entries only if a node is missing, or was restarted after the failure. The logs are kept";
+                        + ". Update its bundle, or add --insist to continue with the newest state that a node has applied. That may lose the last acknowledged entries, and more if nodes were restarted after the failure. The logs are kept";
             }
             best = name.equals(decision.node()) ? each.getKey() : best;
         }
@@ -413,7 +413,11 @@ public final class ForcedStackChange {
             return;
         }
         Set<String> missing = new TreeSet<>(done.members());
-        now.offers.keySet().forEach(id -> missing.remove(id.name()));
+        now.offers.forEach((id, offer) -> {
+            if (!offer.isLogUnread()) {
+                missing.remove(id.name());
+            }
+        });
         finish(
                 now,
                 new Outcome.Done<>(

@@ -37,7 +37,7 @@ public final class RetainedState {
     private volatile long index;
     private volatile long line;
     private long epoch;
-    private String protocol = "";
+    private volatile String protocol = "";
     private long number;
     private long digest;
     private long next;
@@ -62,6 +62,11 @@ public final class RetainedState {
     /** The last entry of the log in this state; 0 if there is none. */
     public long index() {
         return index;
+    }
+
+    /** Whether this node has entries that it could not read from a log. Any thread. */
+    public boolean isOnlyInMemory() {
+        return index > 0 || isSpare && host.isLogUnreadable(protocol);
     }
 
     /** The type of the protocol that the group ran on when the state was retained. */

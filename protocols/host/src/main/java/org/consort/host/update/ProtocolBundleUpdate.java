@@ -59,7 +59,7 @@ public final class ProtocolBundleUpdate implements MembershipListener {
     /**
      * This version of a protocol is about to be removed.
      *
-     * @param gone completes with true when no machine of it is left; with false if that is impossible
+     * @param gone completes with true when no machine of it is left. If necessary, the member ends for that
      */
     void removing(ProtocolFactory factory, CompletableFuture<Boolean> gone) {
         if (context.phase() != Phase.MEMBER) {
@@ -112,15 +112,14 @@ public final class ProtocolBundleUpdate implements MembershipListener {
     }
 
     private void giveUp(ProtocolFactory factory) {
-        CompletableFuture<Boolean> gone = removals.remove(factory);
-        if (gone != null) {
+        if (removals.containsKey(factory)) {
             LOG.warn(
                     "CONSORT-H604 group={} protocol={} can't be replaced in place: the group does not start a"
                             + " new epoch, or a member does not end the current one",
                     context.name(),
                     factory.type());
             transportUpdate.announcePause(0);
-            gone.complete(false);
+            context.finish(End.RENEWED, "protocol '" + factory.type() + "' can't be replaced in place");
         }
     }
 
