@@ -71,4 +71,9 @@ public final class InstalledProtocol implements ProtocolFactory {
     public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
         return factory.create(settings, self, context);
     }
+
+    @Override
+    public String toString() {
+        return describe(this);
+    }
 }
