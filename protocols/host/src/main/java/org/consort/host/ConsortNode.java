@@ -271,6 +271,13 @@ public final class ConsortNode implements Node {
         throw new IllegalArgumentException("group " + group.name() + " does not run in this host");
     }
 
+    /** If this node has left the group because its log or backup has a model that is not installed, the name of that model. */
+    public static Optional<String> lackedModel(Group group) {
+        return group instanceof HostedGroup hosted && group.state() == Group.State.LEFT
+                ? hosted.models().lacked()
+                : Optional.empty();
+    }
+
     /** Sets the action that runs on the group's thread when its {@link #models(Group) models} may have changed. It must not block. */
     public static void onModelsChanged(Group group, Runnable action) {
         if (group instanceof HostedGroup hosted) {

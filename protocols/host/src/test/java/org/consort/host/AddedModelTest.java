@@ -81,7 +81,7 @@ class AddedModelTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_join_in_progress_follows_or_stops(boolean hasModel) {
+    void a_join_in_progress_follows_or_waits(boolean hasModel) {
         cluster.startAll("a");
         Group joiner = cluster.start("b");
         cluster.network.await("a transfer", () -> joiner.stateDetail().contains("the group's state from"));
@@ -91,12 +91,12 @@ class AddedModelTest {
             install("b");
         }
         cluster.network.letGo("b/consort-orders-transfer");
-        if (hasModel) {
-            cluster.awaitTogether("a", "b");
-            assertEquals(List.of("one"), late("b").entries);
-        } else {
+        if (!hasModel) {
             awaitRefusal("b");
+            install("b");
         }
+        cluster.awaitTogether("a", "b");
+        assertEquals(List.of("one"), late("b").entries);
         says(late("a").add("two"), "Done");
     }
 
@@ -129,6 +129,48 @@ class AddedModelTest {
         install("b");
         assertEquals(List.of("one"), late("b").entries);
         assertEquals(self, cluster.group("b").self());
+    }
+
+    @Test
+    void the_state_survives_a_model_that_throws_at_its_first_view_everywhere() {
+        cluster.startAll("a", "b");
+        cluster.submit("a", "before");
+        install("a", "b");
+        late("a").misreadsIn = "viewChanged";
+        late("b").misreadsIn = "viewChanged";
+        says(raise("a"), "module=late, level=0");
+        assertContinuesUntilInstalled();
+    }
+
+    @Test
+    void a_member_survives_a_removal_while_the_raise_is_delayed() {
+        cluster.settings = cluster.settings.with("suspicion.timeout.ms", "20000");
+        cluster.startAll("a", "b");
+        cluster.submit("a", "before");
+        install("a", "b");
+        long usual = cluster.network.latencyNanos;
+        cluster.network.latencyNanos = 2_500_000_000L;
+        var raised = raise("a");
+        cluster.network.run(20);
+        assertTrue(cluster.replaced(ConsortNode.moduleRemoving(cluster.group("b"), LATE)));
+        cluster.network.run(10_000);
+        cluster.network.latencyNanos = usual;
+        says(raised, "Done");
+        assertContinuesUntilInstalled();
+    }
+
+    private void assertContinuesUntilInstalled() {
+        cluster.submit("b", "after");
+        assertFalse(hasService("b"));
+        assertTrue(cluster.group("b").stateDetail().contains("model 'late' has not started"));
+        install("a");
+        says(late("a").add("one"), "Done");
+        install("b");
+        assertEquals(List.of("one"), late("b").entries);
+        assertEquals(late("a").views, late("b").views);
+        assertEquals(List.of("before", "after"), cluster.history("b").entries);
+        assertEquals(List.of(), cluster.group("b").status().conditions());
+        assertTrue(hasService("b"));
     }
 
     @Test
@@ -166,6 +208,25 @@ class AddedModelTest {
     }
 
     @Test
+    void an_incremental_transfer_that_meets_the_model_starts_again() {
+        cluster.startAll("a", "b", "c");
+        cluster.submit("c", "before");
+        isolateC();
+        cluster.network.heal();
+        cluster.network.await(
+                "a transfer", () -> cluster.group("c").stateDetail().contains("the entries after"));
+        cluster.network.hold("c/consort-orders-transfer");
+        add("a", "b");
+        cluster.network.letGo("c/consort-orders-transfer");
+        awaitRefusal("c");
+        install("c");
+        cluster.awaitTogether("a", "b", "c");
+        assertEquals(List.of("one"), late("c").entries);
+        assertEquals(List.of("before"), cluster.history("c").entries);
+        assertEquals("1", cluster.group("c").statistics().get("transfers.incremental.received"));
+    }
+
+    @Test
     void the_side_that_yields_loses_the_model_that_it_has_added() {
         cluster.settings = cluster.settings.with("policy", "last-survivor");
         cluster.startAll("a", "b", "c");
@@ -198,6 +259,7 @@ class AddedModelTest {
         cluster.start("a");
         if (isAdded) {
             awaitRefusal("a");
+            assertEquals("late", ConsortNode.lackedModel(cluster.group("a")).orElseThrow());
             cluster.kill("a");
             cluster.extraModels = List.of(LATE);
             cluster.startAll("a");

@@ -196,7 +196,7 @@ public final class GroupSnapshot {
 
     /** Restores the models from any stream. */
     public static Head restore(InputStream in, StateMachineLookup models) throws IOException {
-        return read(in, head -> VersionLevels.of(head).refusal(models.versions()), (name, part) -> {
+        return read(in, head -> models.check(VersionLevels.of(head)), (name, part) -> {
             StateMachineLookup.Model model = models.all().stream()
                     .filter(candidate -> candidate.name().equals(name))
                     .findFirst()

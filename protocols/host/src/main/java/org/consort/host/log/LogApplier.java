@@ -43,6 +43,9 @@ public final class LogApplier {
 
         /** The version levels have risen. Throws if this node does not support them, so that it applies nothing more. */
         void levelsRaised();
+
+        /** An added model has failed to start. Returns true if a stand-in has taken its place. */
+        boolean postpone(String model, Throwable failure);
     }
 
     private static final int EARLY_LIMIT_BYTES = 1 << 24;
@@ -155,7 +158,7 @@ public final class LogApplier {
     /** Begins at an index of the log that the tables and models have reached already. */
     public void begin(View at, long index) {
         lastIndex = index;
-        models.levelsChanged(levels);
+        models.levelsChanged(levels, levels::has);
         enter(at);
     }
 
@@ -319,12 +322,28 @@ public final class LogApplier {
         }
         if (!levels.all().equals(before)) {
             hostEntries.levelsRaised();
-            models.levelsChanged(levels);
-            models.viewChanged(view.orElseThrow(), name -> !before.containsKey(name));
+            models.levelsChanged(levels, before::containsKey);
+            for (StateMachineLookup.Model model : models.enabled(levels)) {
+                if (!before.containsKey(model.name())) {
+                    startAdded(model.name());
+                }
+            }
             List<EarlyMessage> waiting = List.copyOf(early);
             early.clear();
             earlyBytes = 0;
             waiting.forEach(each -> dispatch(each.level(), each.target(), each.entry(), delivery));
+        }
+    }
+
+    private void startAdded(String model) {
+        try {
+            models.levelsChanged(levels, model::equals);
+            models.viewChanged(view.orElseThrow(), model::equals);
+        } catch (RuntimeException | LinkageError e) {
+            if (!hostEntries.postpone(model, e)) {
+                throw e;
+            }
+            startAdded(model);
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -47,6 +48,7 @@ public final class StateMachineLookup {
     private volatile Model[] byTarget;
 
     private volatile Map<String, WireVersion> versions;
+    private volatile Optional<String> lacked = Optional.empty();
 
     public StateMachineLookup(List<Model> all) {
         this.byTarget = all.toArray(new Model[0]);
@@ -64,10 +66,26 @@ public final class StateMachineLookup {
         return versions;
     }
 
-    void levelsChanged(VersionLevels levels) {
-        for (Model model : enabled(levels)) {
+    /** Returns the reason if these machines must not apply a log with these levels. Any thread. */
+    public Optional<String> check(VersionLevels levels) {
+        Map<String, WireVersion> installed = versions;
+        lacked = levels.all().keySet().stream()
+                .filter(name -> !installed.containsKey(name))
+                .min(Comparator.naturalOrder());
+        return levels.refusal(installed);
+    }
+
+    /** A model that was missing at the last {@link #check}. Any thread. */
+    public Optional<String> lacked() {
+        return lacked;
+    }
+
+    void levelsChanged(VersionLevels levels, Predicate<String> isRecipient) {
+        for (Model model : byTarget) {
             try {
-                model.machine().levelChanged(levels.level(model.name()));
+                if (isRecipient.test(model.name())) {
+                    model.machine().levelChanged(levels.level(model.name()));
+                }
             } catch (RuntimeException e) {
                 throw model.failure(e);
             }

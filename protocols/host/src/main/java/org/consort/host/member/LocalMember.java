@@ -296,7 +296,16 @@ public final class LocalMember {
         ResponseTimeout response = new ResponseTimeout(timing.responseNanos(), timing.suspicionNanos(), tickNanos);
         statistics = new MemberStatistics(context, state, peers, sender, detector, silence, response, epochs);
         reporter = new StatusReporter(
-                context, state, storage, orderingWatchdog, backpressure, merge, sponsor, crashReports, remainingCopies);
+                context,
+                state,
+                storage,
+                orderingWatchdog,
+                backpressure,
+                merge,
+                sponsor,
+                crashReports,
+                remainingCopies,
+                modelUpdates);
         links = new LinkEvents(context, peers, sender, epochs, joiner, sponsor, merge, transportUpdate);
         frames = new FrameDispatcher(context, peers, driver, recovery, joiner);
         dutyCycle = new DutyCycle(context, new Cycle(), tickNanos);
@@ -572,6 +581,12 @@ public final class LocalMember {
 
     /** Decides what the next incarnation may do with the state that this node has. */
     private void retainState(End end) {
+        if (applier.isApplying()
+                && state.machines().lacked().isPresent()
+                && state.retained().isResumed()) {
+            // The machines have taken it over, and have stopped in the middle of a block.
+            state.retained().discard();
+        }
         if (end == End.DIVERGED || end == End.EJECTED) {
             context.distrusted().set(true);
         }
@@ -591,6 +606,7 @@ public final class LocalMember {
     /** The last step: the group may start the next incarnation from then on. */
     private void stopModels(End end, String why, List<String> addresses, long now) {
         try {
+            owner.models().setLacked(end == End.FAILED ? state.machines().lacked() : Optional.empty());
             state.machines().stop();
             modelUpdates.close();
         } catch (Exception | Error e) {
@@ -634,6 +650,10 @@ public final class LocalMember {
 
     /** A protocol's bug may strike all members at once, so the state has to outlive the member. */
     private End failed() {
+        if (hasSponsor() && applier.isApplying() && state.machines().lacked().isPresent()) {
+            // The group has added a model during the transfer, and refuses this node until it has that too.
+            return End.RENEWED;
+        }
         return protocolFailure.isPresent() && !applier.isApplying() ? End.PROTOCOL_FAILED : End.FAILED;
     }
 
@@ -915,7 +935,13 @@ public final class LocalMember {
 
         @Override
         public void levelsRaised() {
+            modelUpdates.postponeRemoved();
             upgrade.levelsRaised();
+        }
+
+        @Override
+        public boolean postpone(String model, Throwable failure) {
+            return modelUpdates.postpone(model, failure);
         }
 
         @Override

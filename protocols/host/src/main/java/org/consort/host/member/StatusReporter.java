@@ -19,6 +19,7 @@ import org.consort.host.ordering.OrderingWatchdog;
 import org.consort.host.recovery.RemainingCopies;
 import org.consort.host.state.GroupState;
 import org.consort.host.storage.LogStorage;
+import org.consort.host.update.ModelBundleUpdates;
 import org.consort.spi.protocol.VoterSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +41,7 @@ final class StatusReporter implements MembershipListener {
     private final Sponsor sponsor;
     private final CrashReports crashReports;
     private final RemainingCopies remainingCopies;
+    private final ModelBundleUpdates modelUpdates;
     private String policyWarning = "";
     private String voterWarning = "";
 
@@ -52,7 +54,8 @@ final class StatusReporter implements MembershipListener {
             PartitionMerge merge,
             Sponsor sponsor,
             CrashReports crashReports,
-            RemainingCopies remainingCopies) {
+            RemainingCopies remainingCopies,
+            ModelBundleUpdates modelUpdates) {
         this.context = context;
         this.state = state;
         this.storage = storage;
@@ -62,6 +65,7 @@ final class StatusReporter implements MembershipListener {
         this.sponsor = sponsor;
         this.crashReports = crashReports;
         this.remainingCopies = remainingCopies;
+        this.modelUpdates = modelUpdates;
     }
 
     @Override
@@ -161,7 +165,8 @@ final class StatusReporter implements MembershipListener {
                         new Condition(Kind.DISK_FAILING, trouble),
                         new Condition(Kind.LOG_QUARANTINED, storage.quarantineWarning()),
                         new Condition(Kind.OTHER_GROUP, merge.warning()),
-                        new Condition(Kind.TRANSFER_FAILING, sponsor.warning()),
+                        new Condition(
+                                Kind.TRANSFER_FAILING, modelUpdates.warning().orElseGet(sponsor::warning)),
                         new Condition(Kind.SLOW_CALLBACKS, backpressure.warning()),
                         new Condition(Kind.POLICY_DIFFERS, policyWarning),
                         new Condition(Kind.VOTER_MISSING, voterWarning))

@@ -24,6 +24,7 @@ public final class GroupModels {
     private final Settings settings;
     private final Group group;
     private volatile Runnable onChange = () -> {};
+    private volatile Optional<String> lacked = Optional.empty();
 
     private GroupModels(Settings settings, Group group) {
         this.settings = settings;
@@ -62,6 +63,15 @@ public final class GroupModels {
     /** Sets the action that runs on the group's thread when {@link #apis} may have changed. */
     public void onChange(Runnable action) {
         onChange = action;
+    }
+
+    /** The model that the last member to end has found in a log or a snapshot, and did not have. */
+    public Optional<String> lacked() {
+        return lacked;
+    }
+
+    public void setLacked(Optional<String> model) {
+        lacked = model;
     }
 
     void changed() {

@@ -108,7 +108,9 @@ public final class MemberModels {
     /** Records which models the group has. Only a member can tell that it lacks one: others may not have reached the end of the log. */
     public void followLevels() {
         for (ModelSlot slot : models.slots()) {
-            boolean isEnabled = applier.levels().has(slot.name());
+            // A model whose start is postponed stays disabled until it is installed.
+            boolean isEnabled = applier.levels().has(slot.name())
+                    && (slot.isEnabled() || slot.model().isPresent());
             if (isEnabled || context.phase() == Phase.MEMBER) {
                 slot.setEnabled(isEnabled);
             }

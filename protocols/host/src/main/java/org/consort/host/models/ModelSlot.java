@@ -81,7 +81,7 @@ public final class ModelSlot {
         return isEnabled;
     }
 
-    void setEnabled(boolean now) {
+    public void setEnabled(boolean now) {
         isEnabled = now;
     }
 

@@ -21,7 +21,6 @@ import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.host.ConsortNode;
 import org.consort.host.RejoinPermit;
-import org.consort.host.log.VersionLevels;
 import org.consort.spi.Blocking;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -222,10 +221,9 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
 
     /** Whether the node has stopped at a model in the log that is installed now. */
     private boolean canResume(Group stopped) {
-        return stopped.state() == Group.State.LEFT
-                && models().isEmpty()
-                && node.modules().abstractions().stream()
-                        .anyMatch(model -> stopped.stateDetail().contains(VersionLevels.lacks(model.name())));
+        Optional<String> lacked = ConsortNode.lackedModel(stopped);
+        return models().isEmpty()
+                && node.modules().abstractions().stream().anyMatch(model -> lacked.equals(Optional.of(model.name())));
     }
 
     private boolean isReady() {

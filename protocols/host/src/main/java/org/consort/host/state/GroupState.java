@@ -355,8 +355,7 @@ public final class GroupState implements GroupSnapshot.Source {
 
     /** Takes over what a snapshot has besides the models' states. Returns the reason if it can't. */
     public Optional<String> adopt(GroupSnapshot.Head head) {
-        Optional<String> missing =
-                VersionLevels.of(head).refusal(machines().versions()).or(() -> adoptStack(head.stack()));
+        Optional<String> missing = machines().check(VersionLevels.of(head)).or(() -> adoptStack(head.stack()));
         if (missing.isPresent()) {
             return missing;
         }

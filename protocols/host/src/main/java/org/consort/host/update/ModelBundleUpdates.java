@@ -75,6 +75,9 @@ public final class ModelBundleUpdates {
 
     private final Map<Integer, Update> updates = new LinkedHashMap<>();
 
+    /** The stand-ins of the models that the group has added, but that could not start here. */
+    private final Map<String, ModelStandIn> postponed = new LinkedHashMap<>();
+
     public ModelBundleUpdates(
             MemberContext context,
             GroupState state,
@@ -100,14 +103,64 @@ public final class ModelBundleUpdates {
                 .map(update -> update.slot)
                 .filter(ModelSlot::isEnabled)
                 .findFirst()
-                .map(ModelSlot::name);
+                .map(ModelSlot::name)
+                .or(() -> postponed.keySet().stream().findFirst());
+    }
+
+    /** What an operator has to do about a postponed model; empty if there is none. */
+    public Optional<String> warning() {
+        return postponed.keySet().stream()
+                .findFirst()
+                .map(
+                        name -> "model '" + name
+                                + "' has not started, so this member can't admit nodes or take backups: install a working version, and don't restart the node");
+    }
+
+    /** An added model may fail at all members at once. Unless the state is on disk, they have to continue without the model. */
+    public boolean postpone(String model, Throwable failure) {
+        if (context.phase() != Phase.MEMBER || state.isDurable()) {
+            return false;
+        }
+        logIgnored(context.name(), model, failure);
+        models.slots().stream().filter(slot -> slot.name().equals(model)).forEach(this::postpone);
+        return true;
+    }
+
+    /** The group may add a model after this member has given up waiting for its withdrawal. */
+    public void postponeRemoved() {
+        for (ModelSlot slot : models.slots()) {
+            if (context.phase() == Phase.MEMBER
+                    && state.levels().has(slot.name())
+                    && state.machines().at(slot.target()) == null) {
+                postpone(slot);
+            }
+        }
+    }
+
+    private void postpone(ModelSlot slot) {
+        String why = "too many entries arrived for model '" + slot.name() + "', which has not started";
+        postponed.put(slot.name(), new ModelStandIn(() -> context.execute(() -> context.eject(context.self(), why))));
+        discard(slot);
+        context.execute(context::statusChanged);
+    }
+
+    private void startPostponed(ModelSlot slot, StateMachine machine, ModelStandIn standIn) {
+        state.levels().refusal(state.machines().versions()).ifPresent(why -> {
+            throw new IllegalStateException(why);
+        });
+        standIn.replay(machine, slot.version());
+        postponed.remove(slot.name());
+        models.followLevels();
+        context.statusChanged();
     }
 
     /** Gives a machine to exactly those of the models outside the group that are installed. A faulty one must not end the member. */
     void followInstalled() {
         for (ModelSlot slot : models.slots()) {
-            boolean hasMachine = state.machines().versions().containsKey(slot.name());
-            if (slot.isEnabled() || hasMachine == slot.model().isPresent()) {
+            ModelStandIn standIn = postponed.get(slot.name());
+            boolean hasMachine = standIn == null && state.machines().versions().containsKey(slot.name());
+            if ((standIn == null ? slot.isEnabled() : standIn.isFull())
+                    || hasMachine == slot.model().isPresent()) {
                 continue;
             }
             if (hasMachine) {
@@ -116,7 +169,11 @@ public final class ModelBundleUpdates {
             }
             try {
                 ModelContext made = models.newContext(slot.number(), slot.target());
-                state.machines().put(slot.with(slot.model().orElseThrow().machine(made)));
+                StateMachine machine = slot.model().orElseThrow().machine(made);
+                state.machines().put(slot.with(machine));
+                if (standIn != null) {
+                    startPostponed(slot, machine, standIn);
+                }
             } catch (RuntimeException | LinkageError e) {
                 logIgnored(context.name(), slot.name(), e);
                 discard(slot);
@@ -129,16 +186,25 @@ public final class ModelBundleUpdates {
 
     static void logIgnored(String group, String model, Throwable failure) {
         LOG.error(
-                "CONSORT-H609 group={} model={} has failed, and can't be added to the group: correct its bundle",
+                "CONSORT-H609 group={} model={} has failed, and is not used: correct its bundle",
                 group,
                 model,
                 failure);
     }
 
-    /** Removes a model that the group does not have. */
+    /** Removes a model that has not started. */
     private void discard(ModelSlot slot) {
         StateMachineLookup.Model old = state.machines().at(slot.target());
-        state.machines().remove(slot.name());
+        ModelStandIn standIn = postponed.get(slot.name());
+        if (standIn == null) {
+            state.machines().remove(slot.name());
+        } else {
+            ModelVersion level = ModelVersion.absent(
+                    Objects.requireNonNull(state.levels().all().get(slot.name())));
+            state.machines().put(new StateMachineLookup.Model(slot.name(), slot.target(), standIn, level));
+            slot.setEnabled(false);
+            models.context(slot.number()).refuse(Optional.of(refusal(slot.name())));
+        }
         models.timers().clear(slot.number());
         models.context(slot.number()).close();
         try {

@@ -160,7 +160,7 @@ public final class RollingUpgrade implements MembershipListener {
 
     /** See {@link org.consort.host.log.LogApplier.HostEntries#levelsRaised}. */
     public void levelsRaised() {
-        state.levels().refusal(state.machines().versions()).ifPresent(why -> {
+        state.machines().check(state.levels()).ifPresent(why -> {
             throw new IllegalStateException(why);
         });
         models.followLevels();
