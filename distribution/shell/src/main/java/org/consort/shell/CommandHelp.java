@@ -16,6 +16,7 @@ final class CommandHelp {
             GroupCommands.GROUP_USAGE,
             GroupCommands.SUBMIT_USAGE,
             StackCommand.USAGE,
+            GroupCommands.VERSIONS_USAGE,
             GroupCommands.STATUS_USAGE,
             DatabaseCommands.USAGE,
             MemoryCommands.USAGE,
@@ -33,6 +34,7 @@ final class CommandHelp {
             stack list                        the protocols, transports and models installed in this container
             stack set [GROUP] PROTOCOL [K=V]  switch to another protocol, to other protocol settings,
                                               or to another transport (--transport NAME)
+            versions list|raise [GROUP]       the version levels; raising them can't be undone
             db tables|scan TABLE|get TABLE KEY|put TABLE KEY VALUE|locks   the group's database
             memory list|read REGION OFFSET|write REGION OFFSET VALUE   the group's shared memory
             equilibrium list|propose NAME VALUE|view NAME|freeze NAME   agreements outside the log
@@ -54,6 +56,7 @@ final class CommandHelp {
             stack show --watch
             stack set quorum
             stack set orders ring resilience=2 --transport aeron
+            versions raise orders
             status --wait 30
             db create stock --quota 1000000
             db put stock chairs twelve

@@ -12,6 +12,7 @@ import org.consort.Delivery;
 import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.Receipt;
+import org.consort.VersionLevel;
 import org.consort.feature.FeatureReader;
 import org.consort.spi.NameSuggestions;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 
-/** The commands of scope {@code consort}: {@code group}, {@code submit}, {@code stack} and {@code status}. */
+/** The commands of scope {@code consort}: {@code group}, {@code submit}, {@code stack}, {@code versions} and {@code status}. */
 @Component(
         service = GroupCommands.class,
         configurationPolicy = ConfigurationPolicy.IGNORE,
@@ -32,6 +33,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
             "osgi.command.function=submit",
             "osgi.command.function=backup",
             "osgi.command.function=stack",
+            "osgi.command.function=versions",
             "osgi.command.function=status",
             "osgi.command.function=help"
         })
@@ -40,6 +42,7 @@ public final class GroupCommands {
     static final String GROUP_USAGE = "consort:group list|view|members|history [GROUP] [--last N] [--json] [--watch]";
     static final String SUBMIT_USAGE =
             "consort:submit [GROUP] TEXT [--level broadcast|reliable|atomic] [--wait SECONDS] [--json]";
+    static final String VERSIONS_USAGE = "consort:versions list|raise [GROUP] [--wait SECONDS] [--json]";
     static final String STATUS_USAGE = "consort:status [--wait SECONDS] [--local] [--json] [--watch]";
     private static final List<String> GROUP_VERBS = List.of("list", "view", "members", "history");
 
@@ -145,6 +148,21 @@ public final class GroupCommands {
         Group group = chosen(arguments.words(2), 1);
         StatusTables.stack(group, problems.settingsOf(group.name()))
                 .print(session.getConsole(), arguments.has("--json"));
+    }
+
+    /** Shows or raises a group's version levels. */
+    public void versions(CommandSession session, Object[] given) throws InterruptedException {
+        Arguments arguments = new Arguments(VERSIONS_USAGE, given);
+        List<String> words = arguments.words(2);
+        List<VersionLevel> levels = switch (words.isEmpty() ? "list" : words.get(0)) {
+            case "list" -> chosen(words, 1).status().versions();
+            case "raise" ->
+                Outcomes.done(arguments, chosen(words, 1).raiseVersionLevels()).value();
+            default -> throw arguments.wrong("unknown subcommand '" + words.get(0) + "'");
+        };
+        TextTable table = new TextTable("module", "level", "installed");
+        levels.forEach(each -> table.row(each.module(), each.level(), each.installed()));
+        table.print(session.getConsole(), arguments.has("--json"));
     }
 
     /** Reports whether the container is healthy. If it is not, fails with code 2 and the reasons. */

@@ -40,6 +40,7 @@ class RunningContainerTest {
         home.run("shell", "group", "list").expect(0).says(TestHome.GROUP).says("ACTIVE");
         home.run("shell", "group members --json").expect(0).says("\"name\":\"a\"");
         home.run("shell", "group view").expect(0).says("MAJORITY");
+        home.run("shell", "versions list").expect(0).says("host");
         home.run("shell", "group history").expect(0).says("after 0 changes");
         home.run("shell", "submit hello").expect(0).says("INDEX");
         home.run("shell", "stack show").expect(0).says("ring");
