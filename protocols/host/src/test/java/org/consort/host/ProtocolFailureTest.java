@@ -43,6 +43,8 @@ class ProtocolFailureTest {
 
     private RuntimeException exception = new IllegalStateException("planted");
 
+    private boolean isDurable;
+
     ProtocolFailureTest() {
         cluster.protocols =
                 List.of(new Sequencer.Factory(), new InstalledProtocol(new Faulty(), Faulty.class.getName()));
@@ -97,6 +99,19 @@ class ProtocolFailureTest {
                 () -> cluster.groups.values().stream()
                         .allMatch(group -> group.stack().protocol().equals("sequencer")));
         assertContinuesWith("sequencer", acknowledged.toArray(String[]::new));
+    }
+
+    @Test
+    void a_durable_protocol_may_fail_before_anything_is_on_disk() {
+        isDurable = true;
+        cluster.startAll("a");
+        cluster.submit("a", "before");
+        fails = (node, method) -> method.equals("checkpoint");
+        var unused = cluster.group("a").changeStack(FAULTY);
+        awaitFailure("a");
+        cluster.start("b");
+        cluster.start("c");
+        assertContinuesWith("sequencer", "before");
     }
 
     @Test
@@ -233,7 +248,7 @@ class ProtocolFailureTest {
         @Override
         public boolean isDurable(Settings settings) {
             enter("", "isDurable");
-            return false;
+            return isDurable;
         }
 
         @Override
