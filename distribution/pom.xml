@@ -10,7 +10,7 @@
   <artifactId>consort-distribution</artifactId>
   <packaging>pom</packaging>
   <name>Consort :: Distribution</name>
-  <description>The container that people download: launcher, shell, bundles, configuration, demo</description>
+  <description>Binary distribution, based on Apache Felix</description>
 
   <dependencies>
     <dependency>

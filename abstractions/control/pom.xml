@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-control</artifactId>
   <name>Consort :: Peer-to-peer control</name>
-  <description>The original model of a distributed virtual machine</description>
+  <description>State changes that members vote on</description>
 
   <dependencies>
     <dependency>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-equilibrium</artifactId>
   <name>Consort :: Equilibrium agreement</name>
-  <description>Values that members exchange outside the log until they hold the same</description>
+  <description>Asynchronous agreement on values</description>
 
   <dependencies>
     <dependency>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-features</artifactId>
   <name>Consort :: Feature deployment</name>
-  <description>Decides which OSGi features the members of a group run: at all members, or at none</description>
+  <description>Atomic deployment of OSGi features across a group</description>
 
   <dependencies>
     <dependency>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-memory</artifactId>
   <name>Consort :: Distributed shared memory</name>
-  <description>Replicated regions of bytes, with a mode for each access</description>
+  <description>Distributed shared memory with selectable consistency</description>
 
   <dependencies>
     <dependency>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-services</artifactId>
   <name>Consort :: Replicated services</name>
-  <description>Any object behind an interface, made highly available</description>
+  <description>Replicated services behind Java interfaces</description>
 
   <dependencies>
     <dependency>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-console</artifactId>
   <name>Consort :: Console</name>
-  <description>One page that shows a node's groups, and changes what they run on</description>
+  <description>Web console</description>
 
   <dependencies>
     <dependency>

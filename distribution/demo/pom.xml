@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-demo</artifactId>
   <name>Consort :: Demo</name>
-  <description>Sends a text through a group whose members are killed and paused meanwhile</description>
+  <description>Fault-tolerance demo</description>
 
   <dependencies>
     <dependency>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-http</artifactId>
   <name>Consort :: HTTP</name>
-  <description>Groups by HTTP and JSON, for any language</description>
+  <description>HTTP and JSON API</description>
 
   <dependencies>
     <dependency>

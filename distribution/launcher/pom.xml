@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-launcher</artifactId>
   <name>Consort :: Launcher</name>
-  <description>Starts a container, and talks to one that runs</description>
+  <description>Launcher and command-line client</description>
 
   <dependencies>
     <!-- For commands that work from outside a container. Their class path has the bundle's jar, that of a container does not. -->

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-metrics</artifactId>
   <name>Consort :: Metrics</name>
-  <description>What monitoring asks a node for: metrics and health</description>
+  <description>Prometheus metrics and health checks</description>
 
   <dependencies>
     <dependency>

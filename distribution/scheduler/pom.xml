@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-scheduler</artifactId>
   <name>Consort :: Job scheduler</name>
-  <description>Runs commands at the members of a group, and survives any of them: a service on top, made of the locked database</description>
+  <description>Highly available job scheduler</description>
 
   <dependencies>
     <dependency>

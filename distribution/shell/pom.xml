@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-shell</artifactId>
   <name>Consort :: Shell</name>
-  <description>Commands for groups, and the socket by which a person reaches them</description>
+  <description>Gogo commands and the local admin socket</description>
 
   <dependencies>
     <dependency>

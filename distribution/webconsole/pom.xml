@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-webconsole</artifactId>
   <name>Consort :: Felix Web Console</name>
-  <description>A page for groups in the Apache Felix Web Console, and who may open that</description>
+  <description>Plug-in for the Apache Felix Web Console</description>
 
   <dependencies>
     <dependency>

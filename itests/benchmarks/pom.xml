@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-benchmarks</artifactId>
   <name>Consort :: Benchmarks</name>
-  <description>The same work on Consort and on its peers, as processes of one machine</description>
+  <description>Benchmarks of Consort and comparable systems</description>
 
   <properties>
     <!-- The measured products stand here and nowhere else: no other module needs them. -->

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-certificates</artifactId>
   <name>Consort :: Certificates</name>
-  <description>Certificates for tests, made where they run</description>
+  <description>Generates TLS certificates for tests</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-containers</artifactId>
   <name>Consort :: Container tests</name>
-  <description>The assembled distribution, in one process and in several</description>
+  <description>Integration tests of the distribution</description>
 
   <properties>
     <!-- Nobody builds upon it. -->

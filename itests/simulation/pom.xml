@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-simulation</artifactId>
   <name>Consort :: Simulation</name>
-  <description>Thousands of faulty schedules over host, ring and control</description>
+  <description>Deterministic simulation tests with fault injection</description>
 
   <properties>
     <!-- Nobody builds upon it. -->

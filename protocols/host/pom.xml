@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-host</artifactId>
   <name>Consort :: Host</name>
-  <description>Runs groups: thread, inbox, views, state transfer, failure detection</description>
+  <description>Group runtime: membership, state transfer, failure detection and storage</description>
 
   <dependencies>
     <dependency>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-quorum</artifactId>
   <name>Consort :: Quorum</name>
-  <description>Raft as one machine: a leader, a replicated log, and votes that follow the members</description>
+  <description>The Raft protocol</description>
 
   <dependencies>
     <dependency>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-views</artifactId>
   <name>Consort :: Views</name>
-  <description>Agreement on the next view, as a part of protocols that have none of their own</description>
+  <description>Reusable view-change protocol</description>
 
   <dependencies>
     <dependency>

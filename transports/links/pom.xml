@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-links</artifactId>
   <name>Consort :: Links</name>
-  <description>Code that all transports share: links, handshakes and evidence of crashes</description>
+  <description>Connection handling shared by transports</description>
 
   <dependencies>
     <dependency>
