@@ -67,7 +67,7 @@ public final class DemoMember implements GroupListener {
         link.send("hello " + settings.get("member"));
         this.handling = control.register(TYPE, text);
         this.listening = group.listen(this);
-        link.open(this::obey, this::leaveWithDriver);
+        link.open(this::execute, this::leaveWithDriver);
     }
 
     /** Closes the connection to the driver. */
@@ -91,7 +91,7 @@ public final class DemoMember implements GroupListener {
         link.send("view " + view.number() + " " + group.self() + " " + members);
     }
 
-    private void obey(String order) {
+    private void execute(String order) {
         String[] words = order.split(" ", 4);
         switch (words[0]) {
             case "line" -> submit(words[1], Integer.parseInt(words[2]), words[3].getBytes(StandardCharsets.ISO_8859_1));

@@ -54,7 +54,7 @@ final class Client {
     /** Runs one command or, if it is blank, an interactive shell. */
     int shell(String command) throws IOException {
         if (!command.isBlank()) {
-            Thread watch = new Thread(this::tellThatItWaits, "consort-watch");
+            Thread watch = new Thread(this::printWaiting, "consort-watch");
             watch.setDaemon(true);
             watch.start();
             return WatchOption.isWanted(command) ? watch(command) : talk("run", command, Optional.empty());
@@ -82,7 +82,7 @@ final class Client {
         return talk("run", command, Optional.empty());
     }
 
-    private void tellThatItWaits() {
+    private void printWaiting() {
         LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(ANSWER_SECONDS));
         if (!answered) {
             System.err.println(

@@ -50,7 +50,7 @@ final class ContainerHealth {
         look();
         long hopeful = System.nanoTime();
         while (!isGood() && System.nanoTime() < deadline && System.nanoTime() - hopeful < HOPELESS_NANOS) {
-            if (!isHopeless()) {
+            if (!needsOperator()) {
                 hopeful = System.nanoTime();
             }
             String waiting = waitingFor();
@@ -81,7 +81,7 @@ final class ContainerHealth {
     }
 
     /** Something has to be corrected, and no group is on its way. */
-    private boolean isHopeless() {
+    private boolean needsOperator() {
         return wrong.stream().anyMatch(Problems.Problem::lasting)
                 && seen.stream().noneMatch(group -> group.state() == Group.State.JOINING);
     }

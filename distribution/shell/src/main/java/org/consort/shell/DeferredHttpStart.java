@@ -48,7 +48,7 @@ public final class DeferredHttpStart {
     @Activate
     public DeferredHttpStart(@Reference(target = "(consort.start=late)") Runnable lateBundles) {
         this.lateBundles = lateBundles;
-        Thread thread = new Thread(this::startWhenCalm, "consort-late-start");
+        Thread thread = new Thread(this::startWhenSettled, "consort-late-start");
         thread.setDaemon(true);
         thread.start();
     }
@@ -80,7 +80,7 @@ public final class DeferredHttpStart {
         return failure;
     }
 
-    private void startWhenCalm() {
+    private void startWhenSettled() {
         long began = System.nanoTime();
         long calmSince = began;
         List<Long> before = List.of();

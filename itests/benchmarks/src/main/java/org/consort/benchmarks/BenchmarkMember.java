@@ -53,11 +53,11 @@ final class BenchmarkMember {
             MemberLocation location = new MemberLocation(
                     index, plan.members(), basePort, folder, plan.options(), plan.work() == Work.CUT);
             if (plan.work().isSilence()) {
-                new SilenceMember(plan, location, out).obey();
+                new SilenceMember(plan, location, out).runCommands();
             } else if (plan.work().isOnMap()) {
-                new MapBenchmarkMember(plan, location, out).obey();
+                new MapBenchmarkMember(plan, location, out).runCommands();
             } else {
-                new BenchmarkMember(plan, location, out).obey();
+                new BenchmarkMember(plan, location, out).runCommands();
             }
         } catch (Exception | LinkageError e) {
             e.printStackTrace(System.err);
@@ -67,7 +67,7 @@ final class BenchmarkMember {
         Runtime.getRuntime().halt(0);
     }
 
-    private void obey() throws IOException {
+    private void runCommands() throws IOException {
         out.println("READY");
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = in.readLine(); line != null && !line.equals("QUIT"); line = in.readLine()) {

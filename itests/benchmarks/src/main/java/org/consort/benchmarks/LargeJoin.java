@@ -217,11 +217,11 @@ public final class LargeJoin {
             LargeMember member =
                     new LargeMember(group, LargeState.of(arguments[0], group, Integer.parseInt(arguments[2])));
             for (String line = in.readLine(); line != null; line = in.readLine()) {
-                member.obey(line.split(" ", -1), out);
+                member.runCommands(line.split(" ", -1), out);
             }
         }
 
-        private void obey(String[] command, PrintStream out) throws IOException, InterruptedException {
+        private void runCommands(String[] command, PrintStream out) throws IOException, InterruptedException {
             switch (command[0]) {
                 case "FILL" -> {
                     state.fill();

@@ -40,7 +40,7 @@ final class MapBenchmarkMember {
     }
 
     /** Carries out the commands that {@link MemberProcesses} describes. */
-    void obey() throws IOException {
+    void runCommands() throws IOException {
         out.println("READY");
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = in.readLine(); line != null && !line.equals("QUIT"); line = in.readLine()) {

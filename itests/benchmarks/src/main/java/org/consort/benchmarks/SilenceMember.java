@@ -42,7 +42,7 @@ final class SilenceMember {
         return HexFormat.of().formatHex(keys.toByteArray());
     }
 
-    void obey() throws IOException {
+    void runCommands() throws IOException {
         out.println("READY");
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = in.readLine(); line != null; line = in.readLine()) {

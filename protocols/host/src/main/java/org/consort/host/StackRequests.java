@@ -48,13 +48,13 @@ final class StackRequests {
             ProtocolStack wanted,
             Now now,
             BiConsumer<LocalMember, CompletableFuture<Outcome<StackChangeResult>>> request) {
-        return flaw(wanted)
+        return validationError(wanted)
                 .map(flaw -> CompletableFuture.<Outcome<StackChangeResult>>completedFuture(
                         new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, flaw)))
                 .orElseGet(() -> ask(now, request));
     }
 
-    private static Optional<String> flaw(ProtocolStack wanted) {
+    private static Optional<String> validationError(ProtocolStack wanted) {
         if (wanted.toString().length() > STACK_LIMIT) {
             return Optional.of("the stack and its settings have more than " + STACK_LIMIT + " characters");
         }

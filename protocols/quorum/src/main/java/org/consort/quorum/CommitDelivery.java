@@ -132,12 +132,12 @@ final class CommitDelivery {
     void seen(LogEntry entry) {
         if (entry.content() instanceof EntryContent.BlockEntry blockEntry
                 && blockEntry.block().origin() != ordinal) {
-            sight(blockEntry.number(), blockEntry.block());
+            deliverBestEffort(blockEntry.number(), blockEntry.block());
         }
     }
 
     /** Delivers a block if its level is {@code BEST_EFFORT} and it is seen for the first time. */
-    void sight(long number, Block block) {
+    void deliverBestEffort(long number, Block block) {
         int origin = block.origin();
         boolean isFirst =
                 !resumed && !isWitness && block.level() == Delivery.BEST_EFFORT && number > broadcast.of(origin);

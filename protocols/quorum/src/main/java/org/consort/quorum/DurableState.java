@@ -76,7 +76,7 @@ final class DurableState {
     }
 
     /** Why the disk fails; empty if it works. */
-    String trouble() {
+    String failureReason() {
         return trouble;
     }
 

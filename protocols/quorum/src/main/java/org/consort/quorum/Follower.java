@@ -37,7 +37,7 @@ final class Follower {
         if (number != term) {
             term = number;
             forget();
-            sayAgain();
+            retransmit();
         }
     }
 
@@ -62,7 +62,7 @@ final class Follower {
     }
 
     /** What was sent over an old link may be lost, so it is sent again. */
-    void sayAgain() {
+    void retransmit() {
         answerDue = matched >= 0;
         pending.sendAgain();
     }

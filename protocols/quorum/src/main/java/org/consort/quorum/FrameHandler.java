@@ -239,7 +239,7 @@ final class FrameHandler {
         if (!term.isLedBy(from)) {
             machine.follower.leads(term.number());
             term.follow(from);
-            machine.reads.sayAgain();
+            machine.reads.retransmit();
         }
         machine.election.heard(from, unansweredNanos, nowNanos);
         return true;

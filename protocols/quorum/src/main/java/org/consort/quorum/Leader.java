@@ -132,7 +132,7 @@ final class Leader implements VotePredicate {
         if (other != null && committedThere <= log.last()) {
             beats.heard(other);
             other.refused(Math.max(committedThere, log.base().position()));
-            if (committedThere < log.base().position() && other.isStubborn()) {
+            if (committedThere < log.base().position() && other.rejectsAllAppends()) {
                 other.failed(false);
                 giveWay(from, "has the log up to " + committedThere);
             }
@@ -186,7 +186,7 @@ final class Leader implements VotePredicate {
             other.askAgain();
             other.greets();
             boolean isBefore = viewNumber <= log.base().view().number();
-            if (isBefore && other.matched() < 0 && other.isStubborn()) {
+            if (isBefore && other.matched() < 0 && other.rejectsAllAppends()) {
                 giveWay(from, "begins with view " + viewNumber);
             }
         }
@@ -242,10 +242,10 @@ final class Leader implements VotePredicate {
      * than this one may not know it, so it is told.
      */
     private void spare(long committed) {
-        boolean calm = context.status().isCalm(log.view());
+        boolean calm = context.status().hasNoSuspects(log.view());
         for (Progress other : targets) {
             if (calm
-                    && other.toldCommitted() >= log.viewAt()
+                    && other.knownCommitted() >= log.viewAt()
                     && context.quorum().ofTwo(log.config(), context.ordinal(), other.ordinal())) {
                 other.knows(committed);
             }

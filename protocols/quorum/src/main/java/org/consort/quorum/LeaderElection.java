@@ -88,8 +88,8 @@ final class LeaderElection implements VotePredicate {
             dueNanos = Math.min(dueNanos, nowNanos + seniority(term.leader().orElse(null)) * TURN_NANOS);
         }
         noticeLoss(nowNanos);
-        noticeNews(nowNanos);
-        if (!context.durable().trouble().isEmpty()) {
+        onLivenessChanged(nowNanos);
+        if (!context.durable().failureReason().isEmpty()) {
             if (term.hasLeader() && !hearsLeader(context.self(), false, nowNanos)) {
                 // Otherwise it would never report the stall, and would keep accepting joiners.
                 term.rest();
@@ -106,14 +106,14 @@ final class LeaderElection implements VotePredicate {
             dueNanos = nowNanos + HELLO_NANOS;
             term.rest();
             if (!context.resumed()) {
-                sayHello();
+                sendHello();
             }
         }
     }
 
     /** Becomes a candidate: after a pre-vote, or without one if the leader asks for that (§3.10). */
     void stand(long nowNanos) {
-        if (mayStand() && !term.isLeading() && context.durable().trouble().isEmpty()) {
+        if (mayStand() && !term.isLeading() && context.durable().failureReason().isEmpty()) {
             again(nowNanos);
             term.stand(context.self());
             askAll();
@@ -266,7 +266,7 @@ final class LeaderElection implements VotePredicate {
     }
 
     /** Who is there, or dead, has changed: an election that failed before may succeed now. */
-    private void noticeNews(long nowNanos) {
+    private void onLivenessChanged(long nowNanos) {
         if (knownChanges != status.changes()) {
             knownChanges = status.changes();
             if (!term.hasLeader()) {
@@ -340,7 +340,7 @@ final class LeaderElection implements VotePredicate {
         return timer.hearsLeader(nowNanos);
     }
 
-    private void sayHello() {
+    private void sendHello() {
         for (org.consort.Member member : log.view().members()) {
             if (!member.id().equals(context.self())) {
                 context.sender().hello(member.id(), log.view().number());

@@ -117,7 +117,7 @@ final class MemberStatus {
     }
 
     /** True if no member of the view is suspected or dead. */
-    boolean isCalm(View view) {
+    boolean hasNoSuspects(View view) {
         if (suspected.isEmpty() && crashed.isEmpty()) {
             return true;
         }

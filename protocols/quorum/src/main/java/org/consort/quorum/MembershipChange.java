@@ -88,7 +88,7 @@ final class MembershipChange {
         for (VoterId voter : wanted) {
             if (!now.contains(voter)
                     && voter.memberOf(log.view())
-                            .filter(member -> !goes(member) && hasBegun(member))
+                            .filter(member -> !mustBeRemoved(member) && hasBegun(member))
                             .isEmpty()) {
                 return false;
             }
@@ -176,7 +176,7 @@ final class MembershipChange {
             int ordinal = member.ordinal();
             boolean loses =
                     VoterConfiguration.has(joint.former(), ordinal) && !VoterConfiguration.has(joint.voters(), ordinal);
-            if (loses && !goes(member)) {
+            if (loses && !mustBeRemoved(member)) {
                 return new VoterConfiguration(joint.former(), List.of());
             }
         }
@@ -226,7 +226,7 @@ final class MembershipChange {
         List<Voter> next = new ArrayList<>();
         for (Member member : log.view().members()) {
             boolean votes = config.has(member.ordinal());
-            boolean isOut = leaversGo ? goes(member) : isGone(member);
+            boolean isOut = leaversGo ? mustBeRemoved(member) : isGone(member);
             if (!isOut && (votes || !leader.isSomebodyBehind() && hasBegun(member))) {
                 next.add(new Voter(member.ordinal(), member.id()));
             }
@@ -256,7 +256,8 @@ final class MembershipChange {
         View view = log.view();
         List<Member> members = new ArrayList<>();
         for (Member member : view.members()) {
-            if (!goes(member) || !context.durable().isDurable() && log.config().has(member.ordinal())) {
+            if (!mustBeRemoved(member)
+                    || !context.durable().isDurable() && log.config().has(member.ordinal())) {
                 members.add(member);
             }
         }
@@ -300,7 +301,7 @@ final class MembershipChange {
     }
 
     /** True if a member must be removed. The leader never is: it transfers the leadership first. */
-    private boolean goes(Member member) {
+    private boolean mustBeRemoved(Member member) {
         return isGone(member) || member.ordinal() != context.ordinal() && status.isLeaving(member.id());
     }
 

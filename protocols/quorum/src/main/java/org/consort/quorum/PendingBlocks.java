@@ -84,7 +84,7 @@ final class PendingBlocks {
         long number = first;
         for (Block block : blocks) {
             if (number > handedUp) {
-                delivery.sight(number, block);
+                delivery.deliverBestEffort(number, block);
             }
             number++;
         }

@@ -46,7 +46,7 @@ final class Progress {
     }
 
     /** The last commit position that the member knows; -1 if that is not known. */
-    long toldCommitted() {
+    long knownCommitted() {
         return toldCommitted;
     }
 
@@ -120,7 +120,7 @@ final class Progress {
      * True if the member refuses everything that it is sent. Then its log does not just contain uncommitted entries of
      * another leader.
      */
-    boolean isStubborn() {
+    boolean rejectsAllAppends() {
         return refusals > REFUSALS_LIMIT;
     }
 

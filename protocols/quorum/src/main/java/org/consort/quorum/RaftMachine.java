@@ -160,8 +160,8 @@ final class RaftMachine {
         election.linkUp(peer);
         linkDown(peer);
         if (!term.hasLeader() || term.isLedBy(peer)) {
-            follower.sayAgain();
-            reads.sayAgain();
+            follower.retransmit();
+            reads.retransmit();
         }
     }
 
@@ -297,7 +297,7 @@ final class RaftMachine {
                 pendingBlocks.sendTo(heard);
                 reads.sendTo(heard);
             }
-            sayLeave(heard, nowNanos);
+            sendLeave(heard, nowNanos);
             follower.burstEnd(heard);
         }
         reads.advance();
@@ -308,7 +308,7 @@ final class RaftMachine {
         long next = now == null ? election.nextDeadlineNanos() : now.nextDeadlineNanos();
         next = Math.min(next, readDueNanos);
         next = context.resumed() && now != null ? Math.min(next, recovery.nextDeadlineNanos(now)) : next;
-        return saysLeave() ? Math.min(next, leaveDueNanos) : next;
+        return requestsLeave() ? Math.min(next, leaveDueNanos) : next;
     }
 
     Map<String, String> statistics() {
@@ -412,7 +412,7 @@ final class RaftMachine {
      * True if this member may ask the leader to remove it: only after its own blocks are in the log, and, like every message, only while its
      * term is stable. Otherwise the deadline would be due all the time.
      */
-    private boolean saysLeave() {
+    private boolean requestsLeave() {
         return leaving
                 && leader == null
                 && term.hasLeader()
@@ -421,8 +421,8 @@ final class RaftMachine {
                 && pendingBlocks.isAllInLog();
     }
 
-    private void sayLeave(MemberId heard, long nowNanos) {
-        if (saysLeave() && nowNanos >= leaveDueNanos) {
+    private void sendLeave(MemberId heard, long nowNanos) {
+        if (requestsLeave() && nowNanos >= leaveDueNanos) {
             leaveDueNanos = nowNanos + LEAVE_NANOS;
             context.sender().leave(heard, pendingBlocks.last());
         }
@@ -430,7 +430,7 @@ final class RaftMachine {
 
     private void readAgain(long nowNanos) {
         if (nowNanos >= readDueNanos) {
-            reads.sayAgain();
+            reads.retransmit();
             readDueNanos = reads.isEmpty()
                     ? Long.MAX_VALUE
                     : nowNanos + context.settings().electionNanos();

@@ -49,7 +49,7 @@ final class ReadIndex {
     }
 
     /** Requests may be lost, so they are sent again. */
-    void sayAgain() {
+    void retransmit() {
         for (Asked asked : own) {
             asked.sent = false;
         }
@@ -58,7 +58,7 @@ final class ReadIndex {
     /** The leader has changed, or there is none: unanswered reads are requested again. */
     void forgetOthers() {
         open.clear();
-        sayAgain();
+        retransmit();
     }
 
     /** A member wants to know the commit position. A new leader answers when its first entry is committed. */

@@ -81,7 +81,7 @@ final class StallReport implements VotePredicate {
         }
         if (context.term().isLeading()
                 && obstacle.isEmpty()
-                && context.status().isCalm(context.log().view())
+                && context.status().hasNoSuspects(context.log().view())
                 && context.quorum().of(context.log().config(), ordinal -> true)) {
             return "";
         }
@@ -103,7 +103,7 @@ final class StallReport implements VotePredicate {
     }
 
     private String ofDisk(String other) {
-        String trouble = context.durable().trouble();
+        String trouble = context.durable().failureReason();
         return trouble.isEmpty() || context.term().hasLeader()
                 ? other
                 : "this member cannot lead while its disk is failing: " + trouble

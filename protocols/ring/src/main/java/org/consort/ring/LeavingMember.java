@@ -48,7 +48,7 @@ final class LeavingMember {
         unsure.removeIf(member -> status.isCrashed(member) || !waitForAll && status.isGone(member));
         if (!unsure.isEmpty() && nowNanos >= sayDueNanos) {
             sayDueNanos = nowNanos + SAY_AGAIN_NANOS;
-            unsure.forEach(member -> last.sender().tellTheEnd(member, settled));
+            unsure.forEach(member -> last.sender().sendDecision(member, settled));
         }
         return unsure.isEmpty();
     }

@@ -98,7 +98,7 @@ final class ReadIndex {
     }
 
     /** A link has gone down or come up. What was sent over it may be lost, so the question is repeated. */
-    void sayAgain() {
+    void retransmit() {
         Question question = open;
         if (question != null) {
             question.dueNanos = Long.MIN_VALUE;

@@ -265,7 +265,7 @@ final class RingProtocol implements Protocol {
             if (last.log().holds(settled)) {
                 last.log().finish(settled);
             }
-            sayGoodbye(last, settled, nowNanos);
+            sendGoodbye(last, settled, nowNanos);
             return;
         }
         last.log().finish(settled);
@@ -293,7 +293,7 @@ final class RingProtocol implements Protocol {
      * Leaves the group. If the others may be able to learn the decision only from this member, it first makes sure that
      * they know it.
      */
-    private void sayGoodbye(RingView last, ViewProposal settled, long nowNanos) {
+    private void sendGoodbye(RingView last, ViewProposal settled, long nowNanos) {
         if (status.isLeaving(self)) {
             leaving = new LeavingMember(last, settled, status, nowNanos);
         } else if (last.coordinator().hasSettled()) {

@@ -218,7 +218,7 @@ final class RingView {
         if (topology.hasNeighbours() && peer.equals(topology.successorId())) {
             handshake.greet(nowNanos);
         }
-        reads.sayAgain();
+        reads.retransmit();
         acceptor.fetchAgain();
         requestDueNanos = Long.MIN_VALUE;
     }
@@ -497,7 +497,7 @@ final class RingView {
     private void flush(ReceivedFrame frame, long nowNanos) {
         Ballot ballot = frame.ballot();
         if (ballot.compareTo(acceptor.promised()) > 0) {
-            standBack(nowNanos);
+            backOff(nowNanos);
         }
         acceptor.flush(frame.from(), ballot);
     }
@@ -528,7 +528,7 @@ final class RingView {
         seen = theirs.compareTo(seen) > 0 ? theirs : seen;
         if (coordinator.isActive()) {
             coordinator.yieldTo(theirs);
-            standBack(nowNanos);
+            backOff(nowNanos);
         }
     }
 
@@ -553,7 +553,7 @@ final class RingView {
     }
 
     /** Backs off for a while, so that another coordinator can finish. Older members try again sooner. */
-    private void standBack(long nowNanos) {
+    private void backOff(long nowNanos) {
         standBackUntilNanos = nowNanos + BACK_OFF_NANOS + topology.self() * SAY_AGAIN_NANOS;
     }
 }

@@ -156,7 +156,7 @@ final class ViewChangeCoordinator {
         }
         if (!settled && nowNanos >= sayDueNanos) {
             sayDueNanos = nowNanos + SAY_AGAIN_NANOS;
-            sayAgain(nowNanos);
+            retransmit(nowNanos);
         }
     }
 
@@ -276,7 +276,7 @@ final class ViewChangeCoordinator {
         acceptor.decide(proposed, nowNanos);
     }
 
-    private void sayAgain(long nowNanos) {
+    private void retransmit(long nowNanos) {
         ViewProposal proposed = proposal;
         for (int rank : others()) {
             if (proposed == null && (stalled || asksAgain || !reports.containsKey(rank))) {

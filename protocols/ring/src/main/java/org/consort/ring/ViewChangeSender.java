@@ -118,7 +118,7 @@ final class ViewChangeSender {
     }
 
     /** Tells a member how the view ended, and asks it whether it knows. */
-    void tellTheEnd(MemberId to, ViewProposal settled) {
+    void sendDecision(MemberId to, ViewProposal settled) {
         install(to, settled);
         query(to);
     }

@@ -120,7 +120,7 @@ public final class ViewAgreement {
 
     private void read(MemberId from, MessageKind kind, ByteReader in, long now) {
         switch (kind) {
-            case WISH -> readWish(from, in, now);
+            case WISH -> readRequest(from, in, now);
             case FLUSH -> flushed(from, Ballot.readLast(in, view().rankOf(from)), now);
             case REPORT -> {
                 Ballot ballot = Ballot.read(in);
@@ -151,41 +151,41 @@ public final class ViewAgreement {
     /** The failure detector suspects a member, or no longer does. */
     public void suspect(MemberId peer, boolean suspected, long nowNanos) {
         if (reachable.suspect(peer, suspected) && view().contains(peer)) {
-            considerAnew(suspected, nowNanos);
+            reconsider(suspected, nowNanos);
         }
     }
 
     /** A member is proven dead. */
     public void crashed(MemberId peer, long nowNanos) {
         if (reachable.crashed(peer) && view().contains(peer)) {
-            considerAnew(true, nowNanos);
+            reconsider(true, nowNanos);
         }
     }
 
     /** A dead member has taken part in no decision without this one. */
     public void diedInContact(MemberId peer, long nowNanos) {
         if (reachable.diedInContact(peer) && view().contains(peer)) {
-            considerAnew(true, nowNanos);
+            reconsider(true, nowNanos);
         }
     }
 
     /** A process asks to join. */
     public void admit(Member joiner, long nowNanos) {
         joinsAndLeaves.join(joiner, view());
-        considerAnew(false, nowNanos);
+        reconsider(false, nowNanos);
     }
 
     /** This member wants to leave. It does so when all its blocks are delivered. */
     public void leave(long nowNanos) {
         joinsAndLeaves.leave(self);
-        considerAnew(false, nowNanos);
+        reconsider(false, nowNanos);
     }
 
     /** A burst of calls is over. */
     public void burstEnd(long nowNanos) {
         accept(nowNanos);
         if (joinsAndLeaves.isLeaving(self)) {
-            considerAnew(false, nowNanos);
+            reconsider(false, nowNanos);
         }
     }
 
@@ -195,7 +195,7 @@ public final class ViewAgreement {
             part(nowNanos);
         } else if (nowNanos >= retryAt) {
             complain();
-            considerAnew(true, nowNanos);
+            reconsider(true, nowNanos);
         }
     }
 
@@ -211,7 +211,7 @@ public final class ViewAgreement {
 
     // Whether a view change is needed, and who starts it.
 
-    private void considerAnew(boolean interrupting, long now) {
+    private void reconsider(boolean interrupting, long now) {
         if (notice.isPresent() || context.isOut()) {
             return;
         }
@@ -282,10 +282,10 @@ public final class ViewAgreement {
         }
     }
 
-    private void readWish(MemberId from, ByteReader in, long now) {
+    private void readRequest(MemberId from, ByteReader in, long now) {
         // The sender is frozen by a ballot that nobody leads any more. Only another view change unfreezes it.
         unled = Math.max(unled, joinsAndLeaves.read(from, in, view()));
-        considerAnew(false, now);
+        reconsider(false, now);
     }
 
     // The ballot, at every member that takes part.
@@ -428,7 +428,7 @@ public final class ViewAgreement {
         context.stalled("");
         context.install(next);
         ordering.begin(next, now);
-        considerAnew(false, now);
+        reconsider(false, now);
     }
 
     private void part(long now) {

@@ -102,8 +102,9 @@ final class AeronChannel extends GroupChannel implements AeronLinkEventLoop.Part
         ControlConnection control = checkedRequest.control();
         if (isClosed() || incoming.size() >= context.settings().links().linksLimit()) {
             context.counters().overLimit.increment();
-            Rejection why =
-                    isClosed() ? Rejection.late() : Rejection.crowded(request().self());
+            Rejection why = isClosed()
+                    ? Rejection.late()
+                    : Rejection.tooManyLinks(request().self());
             checkedRequest.answer(HandshakeResponse.refused(why));
             control.close();
             return;

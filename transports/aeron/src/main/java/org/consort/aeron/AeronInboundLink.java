@@ -166,7 +166,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
     }
 
     @Override
-    public void sayGoodbye(Runnable gone) {
+    public void sendGoodbye(Runnable gone) {
         if (state != State.UP) {
             end();
             gone.run();
@@ -219,7 +219,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
             arrivedCounter = loop.client().arrivedCounter(first);
             state = State.UP;
             context.counters().linksIn.increment();
-            owner.stands(this);
+            owner.established(this);
             return 1;
         }
         if (nowNanos - deadlineNanos > 0) {

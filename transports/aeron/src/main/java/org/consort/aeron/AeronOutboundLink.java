@@ -122,7 +122,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
         if (publication != null && publication.isConnected()) {
             state = State.UP;
             counters.linksOut.increment();
-            owner.stands(this);
+            owner.established(this);
             return 1;
         }
         if (nowNanos - deadlineNanos > 0) {
@@ -296,7 +296,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
     }
 
     @Override
-    public void sayGoodbye(Runnable gone) {
+    public void sendGoodbye(Runnable gone) {
         if (state != State.UP) {
             end();
             gone.run();

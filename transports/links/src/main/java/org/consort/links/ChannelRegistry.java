@@ -54,7 +54,7 @@ public final class ChannelRegistry<C extends GroupChannel> {
         String plain = ChannelRequest.plain(name);
         boolean elsewhere = groups.keySet().stream()
                 .anyMatch(other -> ChannelRequest.plain(other).equals(plain));
-        return elsewhere ? Rejection.denied() : Rejection.stranger(plain);
+        return elsewhere ? Rejection.denied() : Rejection.unknownGroup(plain);
     }
 
     /** Hands a crash report to its group. Returns false if the group is not here, or accepts no more reports now. */

@@ -37,8 +37,8 @@ final class GoodbyeRound {
     void whenDone(Runnable next) {
         done = next;
         waiting = 1 + outbound.size() + inbound.size();
-        outbound.forEach(link -> link.sayGoodbye(this::oneLess));
-        inbound.forEach(link -> link.sayGoodbye(this::oneLess));
+        outbound.forEach(link -> link.sendGoodbye(this::oneLess));
+        inbound.forEach(link -> link.sendGoodbye(this::oneLess));
         if (waiting > 1) {
             loop.schedule(this::giveUp, TimeUnit.MILLISECONDS.toNanos(boundMillis));
         }

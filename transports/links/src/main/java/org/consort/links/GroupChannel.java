@@ -339,7 +339,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
     }
 
     @Override
-    public final void stands(InboundLink link) {
+    public final void established(InboundLink link) {
         peerOf(link.from()).inboundUp(link);
     }
 

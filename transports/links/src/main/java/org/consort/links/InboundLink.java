@@ -11,7 +11,7 @@ public interface InboundLink {
     /** Receives the frames. Called on the loop. */
     interface Owner {
         /** The link is up: frames may follow. */
-        void stands(InboundLink link);
+        void established(InboundLink link);
 
         /** A frame was received. The slab is borrowed. */
         void frame(MemberId from, Slab slab, int offset, int length);
@@ -39,7 +39,7 @@ public interface InboundLink {
     void releaseSlabs();
 
     /** Asks the peer to stop sending, and ignores what still arrives. The link breaks when the peer has acknowledged. The owner is not notified. */
-    void sayGoodbye(Runnable whenGone);
+    void sendGoodbye(Runnable whenGone);
 
     /** Breaks the link without notifying the owner. */
     void drop();

@@ -103,7 +103,7 @@ final class LinkPeer implements Reconnector.Owner {
         return last;
     }
 
-    private void stands() {
+    private void established() {
         stood = true;
         goodbye = false;
         told.clear();
@@ -111,7 +111,7 @@ final class LinkPeer implements Reconnector.Owner {
 
     @Override
     public void up(OutboundLink link) {
-        stands();
+        established();
         lastRefusal = null;
         reasons.clear();
         outbound = link;
@@ -161,9 +161,9 @@ final class LinkPeer implements Reconnector.Owner {
         if (who.isPresent() && who.get().succeeds(id)) {
             succeeded();
         } else if (!goodbye && refusal == ConnectFailure.NOBODY && stood && inbound == null) {
-            tell(CrashEvidence.PORT_CLOSED);
+            reportCrash(CrashEvidence.PORT_CLOSED);
             if (reconnector != null) {
-                reconnector.dialCalmly();
+                reconnector.reconnectSlowly();
             }
         }
     }
@@ -185,10 +185,10 @@ final class LinkPeer implements Reconnector.Owner {
             last.drop();
             up.inboundDown(id, "a later incarnation of this member answers");
         }
-        tell(CrashEvidence.NEW_INCARNATION);
+        reportCrash(CrashEvidence.NEW_INCARNATION);
     }
 
-    private void tell(CrashEvidence evidence) {
+    private void reportCrash(CrashEvidence evidence) {
         if (told.add(evidence)) {
             LOG.info("transport={} group={} {} crashed: {}", shared.transport(), shared.group(), id, evidence);
             up.crashed(id, evidence);
@@ -203,7 +203,7 @@ final class LinkPeer implements Reconnector.Owner {
         }
         inbound = link;
         readsWhenSucceeded = -1;
-        stands();
+        established();
         link.exchange().ifPresent(exchange -> exchange.established(id));
         up.inboundUp(id);
         if (reconnector != null) {

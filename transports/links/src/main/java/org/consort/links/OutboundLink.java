@@ -8,10 +8,10 @@ import org.consort.spi.transport.LinkAuthenticator;
 /** A link to another member, to which this node sends frames. */
 public interface OutboundLink {
 
-    /** Is notified about the link. Called on the loop and, except for {@link #stands}, never from within a method of the link. */
+    /** Is notified about the link. Called on the loop and, except for {@link #established}, never from within a method of the link. */
     interface Owner {
         /** The link is up, and accepts frames from now on. */
-        void stands(OutboundLink link);
+        void established(OutboundLink link);
 
         /** The link could not be established. */
         void failed(OutboundLink link, String why);
@@ -48,7 +48,7 @@ public interface OutboundLink {
     void whenAllHasLeft(Runnable done);
 
     /** Sends what is queued, then good-bye. The link breaks when the peer has acknowledged. The owner is not notified. */
-    void sayGoodbye(Runnable whenGone);
+    void sendGoodbye(Runnable whenGone);
 
     /** Breaks the link, and notifies the owner. */
     void breakUp(String why);

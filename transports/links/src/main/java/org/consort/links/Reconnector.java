@@ -100,7 +100,7 @@ final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
     }
 
     /** Continues to dial, but not quickly: it is known what happened to the peer. */
-    void dialCalmly() {
+    void reconnectSlowly() {
         if (next != null) {
             next.cancel();
         }
@@ -163,7 +163,7 @@ final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
     }
 
     @Override
-    public void stands(OutboundLink made) {
+    public void established(OutboundLink made) {
         if (!stopped && link == made) {
             upSinceNanos = thread.nowNanos();
             owner.up(made);

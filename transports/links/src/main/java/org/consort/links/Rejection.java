@@ -13,7 +13,7 @@ import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 public record Rejection(ConnectFailure refusal, Optional<MemberId> self, String why) {
 
     /** This node is not in that group. */
-    public static Rejection stranger(String group) {
+    public static Rejection unknownGroup(String group) {
         return new Rejection(
                 ConnectFailure.NO_SUCH_GROUP, Optional.empty(), "the node is not in group '" + group + "'");
     }
@@ -32,7 +32,7 @@ public record Rejection(ConnectFailure refusal, Optional<MemberId> self, String 
     }
 
     /** The group has too many links. */
-    public static Rejection crowded(MemberId self) {
+    public static Rejection tooManyLinks(MemberId self) {
         return new Rejection(ConnectFailure.SILENT, Optional.of(self), "the group has too many links");
     }
 

@@ -48,7 +48,7 @@ class ReconnectorTest {
         @Override
         public void refused(ConnectFailure refusal, Optional<MemberId> who, String why) {
             if (knows) {
-                reconnector.dialCalmly();
+                reconnector.reconnectSlowly();
             }
         }
 

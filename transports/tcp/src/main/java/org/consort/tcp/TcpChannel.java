@@ -88,7 +88,7 @@ final class TcpChannel extends GroupChannel {
         }
         if (inboundLinks >= context.settings().links().linksLimit()) {
             context.counters().overLimit.increment();
-            accepted.refuse(Rejection.crowded(request().self()));
+            accepted.refuse(Rejection.tooManyLinks(request().self()));
             return;
         }
         if (!accepted.channel().isActive()) {
@@ -100,7 +100,7 @@ final class TcpChannel extends GroupChannel {
                 new TcpInboundLink(request.from(), accepted, request().frameLimitBytes(), this);
         accepted.channel().pipeline().addLast(link);
         accepted.respond(HandshakeResponse.accepted(request().self(), List.of()));
-        stands(link);
+        established(link);
         proveOlderIncarnations(request.from());
         accepted.channel().config().setAutoRead(true);
     }

@@ -77,7 +77,7 @@ final class TcpInboundLink extends ChannelInboundHandlerAdapter implements Inbou
     }
 
     @Override
-    public void sayGoodbye(Runnable whenGone) {
+    public void sendGoodbye(Runnable whenGone) {
         leaving = true;
         channel.closeFuture().addListener(closed -> whenGone.run());
         channel.writeAndFlush(word(WireFormat.GOODBYE));

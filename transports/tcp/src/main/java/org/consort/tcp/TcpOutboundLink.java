@@ -68,7 +68,7 @@ final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements Outb
     @Override
     public void begin() {
         channel.pipeline().addLast(this);
-        owner.stands(this);
+        owner.established(this);
         read(rest);
     }
 
@@ -157,7 +157,7 @@ final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements Outb
     }
 
     @Override
-    public void sayGoodbye(Runnable whenGone) {
+    public void sendGoodbye(Runnable whenGone) {
         leaving = true;
         channel.closeFuture().addListener(closed -> whenGone.run());
         if (!gone) {

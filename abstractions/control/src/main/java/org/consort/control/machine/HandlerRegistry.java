@@ -161,12 +161,12 @@ final class HandlerRegistry {
     }
 
     /** A handler was registered. Any thread. */
-    void came(RegisteredHandler registered) {
+    void handlerAdded(RegisteredHandler registered) {
         context.execute(() -> attach(registered));
     }
 
     /** A handler's registration was closed. Any thread. */
-    void went(RegisteredHandler registered) {
+    void handlerRemoved(RegisteredHandler registered) {
         context.execute(() -> detach(registered));
     }
 

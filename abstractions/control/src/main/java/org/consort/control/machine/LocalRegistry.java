@@ -58,10 +58,10 @@ final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCoun
         }
         // Notify after the handler is in the map: a state machine that starts to serve in between finds it there, and
         // attaching it twice does no harm.
-        serving().ifPresent(machine -> machine.handlers().came(registered));
+        serving().ifPresent(machine -> machine.handlers().handlerAdded(registered));
         return () -> {
             if (handlers.remove(type, registered)) {
-                serving().ifPresent(machine -> machine.handlers().went(registered));
+                serving().ifPresent(machine -> machine.handlers().handlerRemoved(registered));
             }
         };
     }

@@ -107,7 +107,7 @@ final class AgreementState {
     }
 
     /** Checks again whether the value can move, for example after a move function was registered. */
-    void stir() {
+    void reevaluate() {
         if (!isAtRest(exchange.rest())) {
             soon();
         }
@@ -212,7 +212,10 @@ final class AgreementState {
             reported = digest;
             isToRetract = false;
             order(RequestCodec.report(
-                    log.id(), gossip.view().index(), digest.get(), gossip.isSpokesman() ? rest : Optional.empty()));
+                    log.id(),
+                    gossip.view().index(),
+                    digest.get(),
+                    gossip.reportsFullValue() ? rest : Optional.empty()));
         } else if (isToRetract) {
             retract();
         }

@@ -77,7 +77,7 @@ final class EquilibriumApi implements Equilibrium {
                 log.kind(),
                 agreement.standing(),
                 frozen(log),
-                agreement.exchange().trouble());
+                agreement.exchange().failureReason());
     }
 
     @Override

@@ -253,7 +253,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
         for (AgreementState agreement : state.all()) {
             if (agreement.log().kind() instanceof CustomKind own
                     && own.function().equals(moveFunction)) {
-                agreement.stir();
+                agreement.reevaluate();
             }
         }
     }

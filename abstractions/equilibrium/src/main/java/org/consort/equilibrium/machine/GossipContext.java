@@ -26,5 +26,5 @@ interface GossipContext {
     boolean isMember();
 
     /** True if this member is the one that writes the value itself into its reports; the others write only its digest. */
-    boolean isSpokesman();
+    boolean reportsFullValue();
 }

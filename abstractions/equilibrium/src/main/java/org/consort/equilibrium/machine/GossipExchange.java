@@ -57,7 +57,7 @@ interface GossipExchange {
     Optional<AgreementStatus<?>> standing();
 
     /** Why this member's value does not move, as a message for operators; empty if it does. Any thread. */
-    String trouble();
+    String failureReason();
 
     /**
      * Checks whether a value can be proposed. Any thread.

@@ -46,7 +46,7 @@ final class HostLink implements GossipContext {
     }
 
     @Override
-    public boolean isSpokesman() {
+    public boolean reportsFullValue() {
         return view().oldest().id().equals(self);
     }
 

@@ -134,7 +134,7 @@ final class LatticeExchange implements GossipExchange {
     }
 
     @Override
-    public String trouble() {
+    public String failureReason() {
         return "";
     }
 

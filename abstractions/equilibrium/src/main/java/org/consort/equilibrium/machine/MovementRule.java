@@ -14,7 +14,7 @@ import org.consort.equilibrium.CustomKind;
 import org.consort.equilibrium.MoveFunction;
 import org.consort.models.DeclinedException;
 
-/** Decides how a member's number moves, depending on the kind of the agreement. Group's thread, except {@link #check} and {@link #trouble}. */
+/** Decides how a member's number moves, depending on the kind of the agreement. Group's thread, except {@link #check} and {@link #failureReason}. */
 final class MovementRule {
 
     private final AgreementKind<?> kind;
@@ -101,7 +101,7 @@ final class MovementRule {
         return from;
     }
 
-    String trouble() {
+    String failureReason() {
         return trouble;
     }
 

@@ -190,8 +190,8 @@ final class NumberExchange implements GossipExchange {
     }
 
     @Override
-    public String trouble() {
-        return rule.trouble();
+    public String failureReason() {
+        return rule.failureReason();
     }
 
     @Override

@@ -47,7 +47,7 @@ final class MethodVersions {
     }
 
     /** Why an object with these methods can't become a replica; empty if it can. */
-    Optional<String> clash(String service, Map<String, Integer> methods) {
+    Optional<String> incompatibility(String service, Map<String, Integer> methods) {
         return called.entrySet().stream()
                 .filter(method -> !method.getValue().equals(methods.get(method.getKey())))
                 .map(Map.Entry::getKey)

@@ -217,7 +217,7 @@ final class ReplicatedService implements ReplicationContext {
      */
     ByteBuffer replicate(MemberId member, ReplicaRequest request, long index) {
         boolean here = machine.isHere(member);
-        Optional<String> clash = clash(request);
+        Optional<String> clash = incompatibility(request);
         if (clash.isPresent()) {
             return Responses.notExecuted(Outcome.Reason.REFUSED, clash.get());
         }
@@ -250,12 +250,12 @@ final class ReplicatedService implements ReplicationContext {
         return StateMachine.NOTHING;
     }
 
-    private Optional<String> clash(ReplicaRequest request) {
+    private Optional<String> incompatibility(ReplicaRequest request) {
         return canBeFounded()
                 ? Optional.empty()
                 : descriptor
-                        .clash(request.descriptor())
-                        .or(() -> methods.clash(descriptor.name(), request.methods())
+                        .incompatibility(request.descriptor())
+                        .or(() -> methods.incompatibility(descriptor.name(), request.methods())
                                 .filter(why -> request.object()));
     }
 
@@ -413,7 +413,7 @@ final class ReplicatedService implements ReplicationContext {
     }
 
     /** A message of the algorithm can't be submitted. */
-    void unsaid(String why) {
+    void submissionFailed(String why) {
         serviceState.executor().ifPresent(executor -> failed(executor, why));
     }
 

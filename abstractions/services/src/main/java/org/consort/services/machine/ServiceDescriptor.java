@@ -16,7 +16,7 @@ record ServiceDescriptor(
     }
 
     /** Why an object with another descriptor can't replicate this service; empty if it can. */
-    Optional<String> clash(ServiceDescriptor other) {
+    Optional<String> incompatibility(ServiceDescriptor other) {
         if (!algorithm.equals(other.algorithm)) {
             return Optional.of(differs("algorithm", algorithm, other.algorithm));
         } else if (!encoding.equals(other.encoding)) {

@@ -448,14 +448,14 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
                 .submit(EntryCodec.said(service.descriptor().name(), generation, message), Delivery.ATOMIC)
                 .thenAccept(outcome -> {
                     if (outcome instanceof Outcome.NotExecuted<?> no) {
-                        context().execute(() -> unsaid(new Unsaid(service, generation, message), no));
+                        context().execute(() -> submissionFailed(new Unsaid(service, generation, message), no));
                     }
                 });
     }
 
-    private void unsaid(Unsaid one, Outcome.NotExecuted<?> why) {
+    private void submissionFailed(Unsaid one, Outcome.NotExecuted<?> why) {
         if (why.reason() == Outcome.Reason.TOO_LARGE) {
-            one.service().unsaid("its state change is too large for the group: " + why.detail());
+            one.service().submissionFailed("its state change is too large for the group: " + why.detail());
         } else {
             unsaid.add(one);
             if (unsaid.size() == 1) {

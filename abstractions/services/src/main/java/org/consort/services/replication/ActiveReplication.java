@@ -72,7 +72,7 @@ final class ActiveReplication implements Replication {
         recent.executed(call.index(), result);
         if (awaited.containsKey(call.index())) {
             keep(call.index(), result);
-            if (isSpeaker()) {
+            if (sendsResults()) {
                 tell(call.index(), result);
             }
         }
@@ -91,7 +91,7 @@ final class ActiveReplication implements Replication {
             report(call.index(), digest);
             digest = Digest.WHOLE;
         }
-        if (isSpeaker() && context.isIdle()) {
+        if (sendsResults() && context.isIdle()) {
             tellAll();
         }
     }
@@ -109,7 +109,7 @@ final class ActiveReplication implements Replication {
         resultBytes -= result == null ? 0 : result.remaining();
     }
 
-    private boolean isSpeaker() {
+    private boolean sendsResults() {
         return !replicas.isEmpty() && replicas.get(0).equals(context.self());
     }
 
@@ -188,7 +188,7 @@ final class ActiveReplication implements Replication {
             }
             digest = Digest.PARTIAL;
         }
-        boolean spoke = isSpeaker();
+        boolean spoke = sendsResults();
         boolean hasStopped = !now.isEmpty() && !now.containsAll(replicas);
         if (hasStopped) {
             awaitCallsOfStopped(now);
@@ -199,7 +199,7 @@ final class ActiveReplication implements Replication {
         List.copyOf(results.keySet()).stream()
                 .filter(call -> !awaited.containsKey(call))
                 .forEach(this::drop);
-        if (isSpeaker() && (!spoke || hasStopped)) {
+        if (sendsResults() && (!spoke || hasStopped)) {
             tellAll();
         }
     }

@@ -81,7 +81,7 @@ final class ObservedMember {
         connection.ifPresent(c -> c.send(words));
     }
 
-    void suffer(Fate what) {
+    void recordFault(Fate what) {
         fate = what;
     }
 

@@ -99,7 +99,7 @@ final class Scenario {
         // Only the log can show what becomes of the lines that are in flight now.
         run.feeder().burst(run.members());
         LockSupport.parkNanos(HALFWAY_NANOS);
-        oldest.suffer(ObservedMember.Fate.KILLED);
+        oldest.recordFault(ObservedMember.Fate.KILLED);
         oldest.container().kill();
         List<ObservedMember> survivors = up();
         run.until(
@@ -147,7 +147,7 @@ final class Scenario {
                 up.stream().filter(member -> member != paused).toList();
         long at = wallMicros();
         screen.tell("kill -STOP " + paused.container().pid() + ": " + paused.name() + " is silent now, but not dead");
-        paused.suffer(ObservedMember.Fate.PAUSED);
+        paused.recordFault(ObservedMember.Fate.PAUSED);
         paused.container().signal("STOP");
         run.until(
                 "a view without " + paused.name(),

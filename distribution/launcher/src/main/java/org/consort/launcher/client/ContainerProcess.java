@@ -27,7 +27,7 @@ public final class ContainerProcess {
     /** The pid may belong to another process by now. Where the system does not reveal the command of a process, the pid file is trusted. */
     private static boolean isContainer(ProcessHandle process) {
         return process.isAlive()
-                && !isUnburied(process)
+                && !isZombie(process)
                 && process.info()
                         .commandLine()
                         .map(line -> line.contains("consort-launcher") || line.contains("bin/consort run"))
@@ -47,7 +47,7 @@ public final class ContainerProcess {
      * Whether it is a zombie: it has ended, but its parent has not collected its exit status. In a Linux container
      * without an init process, nobody may ever do that.
      */
-    private static boolean isUnburied(ProcessHandle process) {
+    private static boolean isZombie(ProcessHandle process) {
         try {
             return Files.readString(Path.of("/proc/" + process.pid() + "/status"))
                     .contains("\nState:\tZ");

@@ -33,7 +33,7 @@ record LocalRequest(Request request, URI address, String token) {
             socket.connect(new InetSocketAddress(url.getHost(), url.getPort()), ApiClient.CONNECT_MILLIS);
             socket.setSoTimeout(request.timeoutMillis());
             socket.setTcpNoDelay(true);
-            Optional<String> stranger = PortOwner.stranger(socket.getPort(), socket.getLocalPort(), tokens);
+            Optional<String> stranger = PortOwner.foreignOwner(socket.getPort(), socket.getLocalPort(), tokens);
             if (stranger.isPresent()) {
                 throw new IOException(
                         "the port is in use by a process of another user (uid " + stranger.get()

@@ -26,7 +26,7 @@ final class PortOwner {
      * The ID of a user who listens at a port, or has accepted a client's connection there, and is neither root nor the owner of a file. Empty where
      * the kernel does not show it.
      */
-    static Optional<String> stranger(int port, int clientPort, Path file) throws IOException {
+    static Optional<String> foreignOwner(int port, int clientPort, Path file) throws IOException {
         String local = String.format(Locale.ROOT, ":%04X", port);
         String remote = String.format(Locale.ROOT, ":%04X", clientPort);
         for (Path table : TABLES) {

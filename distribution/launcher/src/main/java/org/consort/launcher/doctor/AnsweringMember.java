@@ -43,7 +43,7 @@ record AnsweringMember(MemberId id, String address) {
                             "synchronise both clocks with NTP: certificates, logs and the order of a node's incarnations depend on them"));
         }
         if (!node.runs()) {
-            twin(node, group).ifPresent(found::add);
+            findDuplicateName(node, group).ifPresent(found::add);
         }
         return found;
     }
@@ -72,7 +72,7 @@ record AnsweringMember(MemberId id, String address) {
     }
 
     /** Looks for a member with this node's name that is not a seed. */
-    private Optional<Finding> twin(CheckedNode node, CheckedNode.Group group) {
+    private Optional<Finding> findDuplicateName(CheckedNode node, CheckedNode.Group group) {
         List<String> seeds = group.seeds();
         try {
             ApiClient.Answer answer =

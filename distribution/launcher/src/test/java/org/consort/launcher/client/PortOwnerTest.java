@@ -29,7 +29,7 @@ class PortOwnerTest {
     @Test
     void the_owner_of_a_home_is_no_stranger_at_its_port() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            assertEquals(Optional.empty(), PortOwner.stranger(server.getLocalPort(), 0, folder));
+            assertEquals(Optional.empty(), PortOwner.foreignOwner(server.getLocalPort(), 0, folder));
         }
     }
 
@@ -39,7 +39,8 @@ class PortOwnerTest {
         Assumptions.assumeTrue(self != 0, "root may have any port");
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             // Root owns this folder, and this process is not root's.
-            assertEquals(Optional.of(String.valueOf(self)), PortOwner.stranger(server.getLocalPort(), 0, Path.of("/")));
+            assertEquals(
+                    Optional.of(String.valueOf(self)), PortOwner.foreignOwner(server.getLocalPort(), 0, Path.of("/")));
         }
     }
 

@@ -122,7 +122,7 @@ final class JobLifecycle {
      * Whether the member that runs the job has left the group. That is so if a view after the entry that assigned the job does not have the member,
      * or if a view has a later incarnation of its node. An earlier view without the member proves nothing, because the member may have joined since.
      */
-    static boolean isDeserted(Job job, View view, long tokenBase) {
+    static boolean isOrphaned(Job job, View view, long tokenBase) {
         Attempt last = job.attempt().orElseThrow();
         return hasLeft(last.member(), last.token() - tokenBase, view);
     }

@@ -237,7 +237,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         } else if (isOurs(job)) {
             // A job of this member without a slot was started by an earlier scheduler, which was stopped.
             change(running, JobLifecycle.stopped(job, JobTable.now()), Optional.empty());
-        } else if (JobLifecycle.isDeserted(job, view, table.tokenBase())) {
+        } else if (JobLifecycle.isOrphaned(job, view, table.tokenBase())) {
             change(running, JobLifecycle.deserted(job, JobTable.now()), Optional.empty());
         }
     }

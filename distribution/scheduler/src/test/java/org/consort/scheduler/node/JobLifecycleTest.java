@@ -90,12 +90,12 @@ class JobLifecycleTest {
     void only_a_view_behind_the_entry_that_gave_the_job_away_tells_that_the_member_has_gone() {
         Job running = begun(JobLifecycle.submitted(JobSpec.of("true"), NOW));
 
-        assertFalse(JobLifecycle.isDeserted(running, view(14, "b"), 5), "a may have joined since");
-        assertFalse(JobLifecycle.isDeserted(running, view(16, "a", "b"), 5));
-        assertTrue(JobLifecycle.isDeserted(running, view(16, "b"), 5));
+        assertFalse(JobLifecycle.isOrphaned(running, view(14, "b"), 5), "a may have joined since");
+        assertFalse(JobLifecycle.isOrphaned(running, view(16, "a", "b"), 5));
+        assertTrue(JobLifecycle.isOrphaned(running, view(16, "b"), 5));
         Job ofIncarnationBefore = JobLifecycle.written(JobLifecycle.begun(running, new MemberId("a", 6), NOW), 30);
         assertTrue(
-                JobLifecycle.isDeserted(ofIncarnationBefore, view(14, "a", "b"), 5), "a has started a new incarnation");
+                JobLifecycle.isOrphaned(ofIncarnationBefore, view(14, "a", "b"), 5), "a has started a new incarnation");
     }
 
     @Test

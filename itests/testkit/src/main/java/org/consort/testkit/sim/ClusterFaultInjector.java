@@ -42,7 +42,7 @@ final class ClusterFaultInjector {
         } else if (fault instanceof Fault.StaleEvidence f) {
             with(f.who(), n -> with(f.whom(), t -> proveStale(n, t)));
         } else if (fault instanceof Fault.ClockJump f) {
-            with(f.who(), n -> n.process().leap(f.millis() * VirtualClock.MILLI));
+            with(f.who(), n -> n.process().jumpClock(f.millis() * VirtualClock.MILLI));
             sim.doubtAll();
         } else if (fault instanceof Fault.ClockSetBack f) {
             sim.context().setClockBack(f.who(), f.millis());
@@ -78,7 +78,7 @@ final class ClusterFaultInjector {
         boolean follows = sim.alive().stream()
                 .anyMatch(other -> other.isOver(path)
                         && other.group().epoch() > node.group().epoch());
-        return !node.isOver(path) && !follows && !sim.isAimedAt(path);
+        return !node.isOver(path) && !follows && !sim.isMigrationTarget(path);
     }
 
     private boolean strikeDisk(Fault fault) {
@@ -204,7 +204,7 @@ final class ClusterFaultInjector {
             process.hurry();
         });
         sim.alive().forEach(n -> {
-            n.hush();
+            n.stopSubmitting();
             n.process().atSend(Long.MAX_VALUE / 2, true, () -> {});
         });
         sim.disks().forEach(SimDisk::repair);

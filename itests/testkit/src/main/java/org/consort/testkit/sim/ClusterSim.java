@@ -316,7 +316,7 @@ public final class ClusterSim {
     }
 
     /** Whether a member has proposed to move to this transport, and has no outcome yet. */
-    boolean isAimedAt(String transport) {
+    boolean isMigrationTarget(String transport) {
         return aims.getOrDefault(transport, 0) > 0;
     }
 

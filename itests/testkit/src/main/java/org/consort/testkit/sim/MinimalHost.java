@@ -179,7 +179,7 @@ final class MinimalHost implements ProtocolContext, SimEndpoint {
         return sim.clock().nowNanos() + clockLeadNanos;
     }
 
-    void leap(long nanos) {
+    void jumpClock(long nanos) {
         clockLeadNanos += nanos;
         armedAt = Long.MAX_VALUE;
         call("nothing", () -> {});

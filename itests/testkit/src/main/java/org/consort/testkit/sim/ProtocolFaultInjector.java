@@ -29,7 +29,7 @@ final class ProtocolFaultInjector {
         } else if (fault instanceof Fault.FalseEvidence f) {
             with(f.who(), host -> aim(f.whom(), t -> host.detector().evidence(t.id())));
         } else if (fault instanceof Fault.ClockJump f) {
-            with(f.who(), host -> host.leap(f.millis() * VirtualClock.MILLI));
+            with(f.who(), host -> host.jumpClock(f.millis() * VirtualClock.MILLI));
         } else if (fault instanceof Fault.Join f) {
             processes.join(f.who());
         } else if (fault instanceof Fault.Leave f) {
@@ -46,7 +46,7 @@ final class ProtocolFaultInjector {
         sim.network().healAll();
         processes.hosts().forEach(host -> {
             host.simThread().hurry();
-            host.submitter.hush();
+            host.submitter.stopSubmitting();
             host.crashAtSend(Long.MAX_VALUE / 2, true);
             host.detector().calm();
         });

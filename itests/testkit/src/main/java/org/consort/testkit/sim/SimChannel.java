@@ -132,7 +132,7 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
             // The goodbye: a port that closes after it proves nothing. Goodbyes of a transport that closes in a hurry
             // may be lost.
             for (SimProcess other : context.processes()) {
-                if (!process.isHasty() || random.chance(0.5)) {
+                if (!process.isClosingTransport() || random.chance(0.5)) {
                     other.channel(use).ifPresent(channel -> channel.goodbye(id()));
                 }
             }

@@ -131,7 +131,7 @@ final class SimDisk implements Disk {
     }
 
     /** Whether anything but its node has changed it since the directory was last moved away. */
-    boolean isSpoilt() {
+    boolean isDamaged() {
         return spoilt;
     }
 

@@ -82,10 +82,10 @@ final class SimModules implements ModuleRegistry {
                 transport(SimTransport.TYPE),
                 back -> {
                     process.listen(true);
-                    process.hasten(false);
+                    process.setClosingTransport(false);
                     transports.put(SimTransport.TYPE, back);
                 },
-                gone -> process.hasten(true));
+                gone -> process.setClosingTransport(true));
     }
 
     /** The update of one module. One factory serves as both versions: it has no state of its own. */

@@ -92,7 +92,7 @@ final class SimNode {
         return open;
     }
 
-    void hush() {
+    void stopSubmitting() {
         silent = true;
     }
 
@@ -169,7 +169,7 @@ final class SimNode {
             if (out
                     && (group.stateDetail().contains("is damaged at byte")
                             || group.stateDetail().contains("must not be copied"))
-                    && sim.disk(process.name()).isSpoilt()) {
+                    && sim.disk(process.name()).isDamaged()) {
                 sim.operatorWipes(this);
             } else if (out && !leaving && !sim.application().mayStop(group.stateDetail())) {
                 // An incarnation that ends like this has failed: whatever the cause, the others must not hide it.

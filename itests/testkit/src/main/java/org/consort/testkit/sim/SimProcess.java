@@ -77,12 +77,12 @@ final class SimProcess {
     }
 
     /** True while its transport is about to close: not every peer may receive its goodbye. */
-    boolean isHasty() {
+    boolean isClosingTransport() {
         return hasty;
     }
 
     /** Its transport is about to close, or has opened. */
-    void hasten(boolean now) {
+    void setClosingTransport(boolean now) {
         hasty = now;
     }
 
@@ -98,7 +98,7 @@ final class SimProcess {
         return localNanos - clockLeadNanos;
     }
 
-    void leap(long nanos) {
+    void jumpClock(long nanos) {
         clockLeadNanos += nanos;
         channels.values().forEach(SimChannel::rearm);
     }

@@ -81,7 +81,7 @@ final class SimProcesses {
     void leave(MinimalHost host) {
         if (host.isMember() && hosts.size() - leaving.size() > 1) {
             leaving.add(host.id().name());
-            host.submitter.hush();
+            host.submitter.stopSubmitting();
             sim.history().add(new Event.Leaving(host.id()));
             host.call("leave", () -> host.machine().leave(host.now()));
         }

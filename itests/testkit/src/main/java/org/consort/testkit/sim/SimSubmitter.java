@@ -63,7 +63,7 @@ final class SimSubmitter {
     }
 
     /** Submits nothing by itself any more. */
-    void hush() {
+    void stopSubmitting() {
         silent = true;
     }
 

@@ -41,12 +41,12 @@ public final class OfflineModel {
                 .orElseThrow(() -> new IOException("no installed model provides " + type.getName()));
         GroupSnapshot.Head head = saved.head();
         // A model shows its state only to a member.
-        Group group = inert(
+        Group group = stub(
                 Group.class,
                 Map.of("name", saved.group(), "self", head.view().oldest().id(), "state", Group.State.ACTIVE));
         Model model = factory.create(new Settings(factory.name(), Map.of()), group);
         StateMachine machine =
-                model.machine(inert(StateMachineContext.class, Map.of("group", group, "memory", MemoryBudget.NOMINAL)));
+                model.machine(stub(StateMachineContext.class, Map.of("group", group, "memory", MemoryBudget.NOMINAL)));
         StateMachineLookup machines = new StateMachineLookup(List.of(new StateMachineLookup.Model(
                 factory.name(), Entries.hash(factory.name()), machine, ModelVersion.of(factory))));
         check(VersionLevels.of(head).only(factory.name()), machines);
@@ -57,14 +57,14 @@ public final class OfflineModel {
                     }
                 }));
         // No entry is this member's, and nobody listens, so the queue and the callbacks stay unused.
-        Callbacks callbacks = new Callbacks(saved.group(), inert(Environment.TaskExecutor.class, Map.of()), () -> 1);
+        Callbacks callbacks = new Callbacks(saved.group(), stub(Environment.TaskExecutor.class, Map.of()), () -> 1);
         LogApplier applier = new LogApplier(
                 new MemberId("offline", 1),
                 new SubmissionQueue(1, 1, "offline", () -> {}, callbacks.waitCheck()),
                 callbacks,
                 new Listeners(),
                 new GroupCounters(),
-                inert(LogApplier.HostEntries.class, Map.of()));
+                stub(LogApplier.HostEntries.class, Map.of()));
         applier.replaceModels(() -> machines);
         applier.adoptDuplicates(ByteReader.of(head.duplicates()));
         applier.reassembler().restore(head.partials());
@@ -82,7 +82,7 @@ public final class OfflineModel {
     }
 
     /** An object that has these results, by method name. Other calls have no effect: clocks stand still, and requests never complete. */
-    private static <T> T inert(Class<T> type, Map<String, Object> results) {
+    private static <T> T stub(Class<T> type, Map<String, Object> results) {
         Map<Class<?>, Object> nothing = Map.of(
                 void.class,
                 "",

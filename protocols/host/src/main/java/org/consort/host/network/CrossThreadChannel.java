@@ -99,7 +99,7 @@ public final class CrossThreadChannel implements Channel {
     @Override
     public Offer offer(MemberId to, Frame frame) {
         if (direct) {
-            return handler.owes(to) ? Offer.BUSY : real.offer(to, frame);
+            return handler.hasQueuedFrames(to) ? Offer.BUSY : real.offer(to, frame);
         }
         CrossThreadHandler.LinkQueue queue = handler.queues.get(to);
         if (queue == null) {
@@ -127,7 +127,7 @@ public final class CrossThreadChannel implements Channel {
     @Override
     public boolean isWritable(MemberId to) {
         if (direct) {
-            return !handler.owes(to) && real.isWritable(to);
+            return !handler.hasQueuedFrames(to) && real.isWritable(to);
         }
         CrossThreadHandler.LinkQueue queue = handler.queues.get(to);
         return queue != null && queue.hasRoom();

@@ -205,7 +205,7 @@ public final class CrossThreadHandler implements ChannelHandler {
             if (offer(peer, waiting.peek()) == Channel.Offer.BUSY) {
                 return;
             }
-            landed(peer, waiting.remove());
+            frameSent(peer, waiting.remove());
         }
         owed.remove(peer);
         if (executor == null) {
@@ -214,7 +214,7 @@ public final class CrossThreadHandler implements ChannelHandler {
     }
 
     /** True if frames for a peer are waiting that were handed over before the member came to this thread. */
-    boolean owes(MemberId peer) {
+    boolean hasQueuedFrames(MemberId peer) {
         return !owed.isEmpty() && owed.containsKey(peer);
     }
 
@@ -227,7 +227,7 @@ public final class CrossThreadHandler implements ChannelHandler {
         if (owed.containsKey(to) || offer(to, queued) == Channel.Offer.BUSY) {
             owed.computeIfAbsent(to, none -> new ArrayDeque<>()).add(queued);
         } else {
-            landed(to, queued);
+            frameSent(to, queued);
         }
     }
 
@@ -244,7 +244,7 @@ public final class CrossThreadHandler implements ChannelHandler {
         return offer;
     }
 
-    private void landed(MemberId to, QueuedFrame queued) {
+    private void frameSent(MemberId to, QueuedFrame queued) {
         LinkQueue queue = queued.queue();
         long left = queue.waitingBytes.addAndGet(-queued.bytes().capacity());
         if (queue.choked && left < LINK_LIMIT_BYTES / 2) {

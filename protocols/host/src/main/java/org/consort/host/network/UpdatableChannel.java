@@ -96,7 +96,7 @@ public final class UpdatableChannel extends ForwardingChannelHandler implements 
      * Closes this channel if it waits for another version of the transport. Called on any thread. True if it did wait: then no channel can open any
      * more, and nothing runs.
      */
-    public synchronized boolean seize() {
+    public synchronized boolean closeIfSuspended() {
         boolean away = isAway();
         closed |= away;
         return away;

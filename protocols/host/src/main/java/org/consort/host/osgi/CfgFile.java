@@ -53,14 +53,14 @@ final class CfgFile {
     private static int endOfEntry(List<String> lines, int at) {
         int end = at + 1;
         if (!key(lines.get(at)).isEmpty()) {
-            while (end < lines.size() && goesOn(lines.get(end - 1))) {
+            while (end < lines.size() && isContinued(lines.get(end - 1))) {
                 end++;
             }
         }
         return end;
     }
 
-    private static boolean goesOn(String line) {
+    private static boolean isContinued(String line) {
         int backslashes = 0;
         while (backslashes < line.length() && line.charAt(line.length() - 1 - backslashes) == '\\') {
             backslashes++;
@@ -85,7 +85,7 @@ final class CfgFile {
         StringBuilder all = new StringBuilder();
         for (int i = 0; i < entry.size(); i++) {
             String line = i == 0 ? entry.get(0) : entry.get(i).stripLeading();
-            all.append(goesOn(line) ? line.substring(0, line.length() - 1) : line);
+            all.append(isContinued(line) ? line.substring(0, line.length() - 1) : line);
         }
         String text =
                 all.toString().strip().substring(key(entry.get(0)).length()).stripLeading();

@@ -85,7 +85,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
         String pid = String.valueOf(configuration.get(Constants.SERVICE_PID));
         this.stack = new StackConfigSync(GroupConfiguration.read(configuration), new StackConfigWriter(admin, pid));
         node.modules().watch(this);
-        came();
+        joinIfReady();
     }
 
     /** The configuration changed. Another stack is proposed to the group; anything else requires a rejoin. A member ignores and reports an invalid one. */
@@ -120,7 +120,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
             LOG.info("group={} is joined again with the current configuration", next.name());
             leave();
         }
-        came();
+        joinIfReady();
     }
 
     /** {@code status} finds this message in the log by its text. */
@@ -168,7 +168,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
     }
 
     @Override
-    public synchronized void came() {
+    public synchronized void joinIfReady() {
         if (closed || wrong || group.isPresent() || !isReady()) {
             return;
         }
@@ -238,7 +238,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
 
     /** The group's thread is only asked to release the module. This call waits until it has, since the module's classes are removed next. */
     @Override
-    public void goes(Object module) {
+    public void moduleRemoving(Object module) {
         Optional<Group> joined = joined();
         if (joined.isPresent() && !(isStaying() && releases(joined.get(), module))) {
             LOG.info(
@@ -246,7 +246,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
                     settings().name(),
                     module);
             leave();
-            came();
+            joinIfReady();
         }
     }
 
@@ -272,10 +272,10 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
     }
 
     @Override
-    public void came(Object module) {
+    public void moduleAdded(Object module) {
         Optional<Group> joined = joined();
         if (joined.isEmpty()) {
-            came();
+            joinIfReady();
             return;
         }
         if (module instanceof ModelFactory model && isFromOwnFeature(model)) {
@@ -309,7 +309,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
                     "group={} leaves, to rejoin with a new module version or configuration",
                     settings().name());
             leave();
-            came();
+            joinIfReady();
         }
     }
 
@@ -396,7 +396,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn("CONSORT-H703 group={} did not leave cleanly", group.name(), e);
             // The group can't be joined again before that.
-            var unused = left.thenRun(() -> rejoining(this::came));
+            var unused = left.thenRun(() -> rejoining(this::joinIfReady));
         }
     }
 

@@ -109,7 +109,7 @@ public final class NodeComponent {
 
     private void frameworkChanged(FrameworkEvent event) {
         if (event.getType() == FrameworkEvent.STARTED) {
-            modules.nudge();
+            modules.notifyListeners();
         }
     }
 

@@ -23,13 +23,13 @@ final class ServiceModuleRegistry implements ModuleRegistry {
     /** Is notified when a module was added, and when one is about to be removed. */
     interface Watcher {
         /** Something changed that groups may be waiting for. */
-        void came();
+        void joinIfReady();
 
         /** This module was added. */
-        void came(Object module);
+        void moduleAdded(Object module);
 
         /** This module instance is removed as soon as the call returns. */
-        void goes(Object module);
+        void moduleRemoving(Object module);
     }
 
     private final Map<String, Transport> transports = new TreeMap<>();
@@ -58,7 +58,7 @@ final class ServiceModuleRegistry implements ModuleRegistry {
                         transport.address());
             }
         }
-        watchers.forEach(watcher -> watcher.came(transport));
+        watchers.forEach(watcher -> watcher.moduleAdded(transport));
     }
 
     void add(ProtocolFactory service) {
@@ -72,14 +72,14 @@ final class ServiceModuleRegistry implements ModuleRegistry {
         synchronized (this) {
             protocols.add(protocol);
         }
-        watchers.forEach(watcher -> watcher.came(protocol));
+        watchers.forEach(watcher -> watcher.moduleAdded(protocol));
     }
 
     void add(ModelFactory abstraction) {
         synchronized (this) {
             abstractions.add(abstraction);
         }
-        watchers.forEach(watcher -> watcher.came(abstraction));
+        watchers.forEach(watcher -> watcher.moduleAdded(abstraction));
     }
 
     void remove(Object service) {
@@ -93,12 +93,12 @@ final class ServiceModuleRegistry implements ModuleRegistry {
             protocols.remove(module);
             abstractions.remove(module);
         }
-        watchers.forEach(watcher -> watcher.goes(module));
+        watchers.forEach(watcher -> watcher.moduleRemoving(module));
     }
 
     /** Something other than the modules changed that groups may be waiting for. */
-    void nudge() {
-        watchers.forEach(Watcher::came);
+    void notifyListeners() {
+        watchers.forEach(Watcher::joinIfReady);
     }
 
     @Override

@@ -61,7 +61,7 @@ public final class FailureDetector {
     public void complain(MemberId member, String why, long nowNanos) {
         Peer peer = peers.find(member);
         // A member that announced a pause does nothing for a while, and needs some time when it is back.
-        if (peer != null && peer.isMember() && !silence.isForgiven(member, nowNanos)) {
+        if (peer != null && peer.isMember() && !silence.isInGracePeriod(member, nowNanos)) {
             if (peer.complaintUntilNanos <= nowNanos) {
                 LOG.info("group={} member={} suspected=true why=\"{}\"", context.name(), member, why);
                 context.counters().add(Count.COMPLAINTS);
@@ -125,7 +125,7 @@ public final class FailureDetector {
     /** Whether the protocol has to treat this member as gone. */
     public boolean suspects(Peer peer, long nowNanos) {
         return firstHand(peer, nowNanos)
-                || peer.accusesUsUntilNanos > nowNanos && !silence.isForgiven(peer.id, nowNanos);
+                || peer.accusesUsUntilNanos > nowNanos && !silence.isInGracePeriod(peer.id, nowNanos);
     }
 
     private boolean firstHand(Peer peer, long nowNanos) {

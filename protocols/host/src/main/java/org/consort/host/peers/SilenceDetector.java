@@ -94,18 +94,18 @@ public final class SilenceDetector {
     public void announced(MemberId member, long pauseNanos, long nowNanos) {
         Sign sign = signs.get(member);
         if (sign != null) {
-            excuse(sign, nowNanos + pauseNanos);
+            extendGracePeriod(sign, nowNanos + pauseNanos);
         }
     }
 
-    private void excuse(Sign sign, long untilNanos) {
+    private void extendGracePeriod(Sign sign, long untilNanos) {
         sign.silentUntilNanos = untilNanos;
         // A member that was away needs some time until everything works with it again.
         sign.forgivenUntilNanos = sign.silentUntilNanos + timeoutNanos;
     }
 
     /** Whether a member is away for a good reason, or was until a moment ago: it announced a pause, or the network failed. */
-    public boolean isForgiven(MemberId member, long nowNanos) {
+    public boolean isInGracePeriod(MemberId member, long nowNanos) {
         Sign sign = signs.get(member);
         return sign != null && nowNanos < sign.forgivenUntilNanos;
     }
@@ -144,7 +144,7 @@ public final class SilenceDetector {
     private void excuseThoseSilentWith(Sign first, long nowNanos) {
         for (Sign other : signs.values()) {
             if (other != first && fellSilentTogether(first, other)) {
-                excuse(first, Math.max(first.silentUntilNanos, nowNanos));
+                extendGracePeriod(first, Math.max(first.silentUntilNanos, nowNanos));
                 reset(other, nowNanos);
             }
         }
@@ -156,7 +156,7 @@ public final class SilenceDetector {
             return;
         }
         silent.excused = true;
-        excuse(silent, Math.max(silent.silentUntilNanos, nowNanos));
+        extendGracePeriod(silent, Math.max(silent.silentUntilNanos, nowNanos));
         if (silent.suspected) {
             silent.suspected = false;
             listener.suspicion(silent.id, false, "the network is back, so it may respond again soon");

@@ -52,7 +52,7 @@ final class CrashReporterProcess {
             CountDownLatch inputEnded = new CountDownLatch(1);
             Runtime.getRuntime().addShutdownHook(new SignalHandler(inputEnded));
             ExecutorService deliveries = Executors.newCachedThreadPool();
-            rehearse(deliveries);
+            warmUp(deliveries);
             new File(arguments[0]).delete();
             read(new DataInputStream(new BufferedInputStream(System.in)), deliveries);
             inputEnded.countDown();
@@ -89,7 +89,7 @@ final class CrashReporterProcess {
     }
 
     /** Sends a report to this process, which answers the second attempt. So the JVM has loaded what it needs later. */
-    private static void rehearse(Executor deliveries) {
+    private static void warmUp(Executor deliveries) {
         try (ServerSocket server = new ServerSocket(0, 2, InetAddress.getByName("127.0.0.1"))) {
             server.setSoTimeout(ATTEMPT_MILLIS);
             String address = "127.0.0.1:".concat(Integer.toString(server.getLocalPort()));

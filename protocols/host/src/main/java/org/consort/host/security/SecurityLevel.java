@@ -91,7 +91,7 @@ public record SecurityLevel(Kind kind, String key) {
     }
 
     /** What is wrong with the name of a path that another member sent; empty if nothing is. */
-    public static Optional<String> flaw(String path) {
+    public static Optional<String> validationError(String path) {
         try {
             // Other code recognizes level none by the text of the stack, so that level must have only one spelling.
             boolean isDisguised = of(path).kind() == Kind.NONE && path.contains(MARK);

@@ -191,7 +191,8 @@ public final class StackChange implements MembershipListener {
                     index,
                     origin.id(),
                     proposal.stack());
-            Optional<String> flaw = SecurityLevel.flaw(proposal.stack().transport());
+            Optional<String> flaw =
+                    SecurityLevel.validationError(proposal.stack().transport());
             decision = flaw.isPresent()
                     ? StackVote.refusal(proposal.token(), flaw.get())
                     : vote.proposed(proposal, origin.name(), state.namedStack());

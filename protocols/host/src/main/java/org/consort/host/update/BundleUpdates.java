@@ -439,7 +439,7 @@ public final class BundleUpdates {
                     .context()
                     .executor()
                     .channel()
-                    .filter(UpdatableChannel::seize)
+                    .filter(UpdatableChannel::closeIfSuspended)
                     .isPresent()) {
                 member.get().context().finish(End.RENEWED, why);
             }

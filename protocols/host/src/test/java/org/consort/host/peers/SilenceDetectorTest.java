@@ -64,8 +64,8 @@ class SilenceDetectorTest {
     void who_was_away_is_forgiven_until_one_timeout_after_its_pause() {
         detector.announced(PEER, 0, now);
 
-        assertTrue(detector.isForgiven(PEER, now + 999));
-        assertFalse(detector.isForgiven(PEER, now + 1_000));
+        assertTrue(detector.isInGracePeriod(PEER, now + 999));
+        assertFalse(detector.isInGracePeriod(PEER, now + 1_000));
     }
 
     @Test

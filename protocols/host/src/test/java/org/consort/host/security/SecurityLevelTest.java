@@ -56,8 +56,8 @@ class SecurityLevelTest {
 
     @Test
     void a_member_cannot_disguise_level_none_in_the_name_of_a_path() {
-        assertTrue(SecurityLevel.flaw("tcp+ none").isPresent());
-        assertTrue(SecurityLevel.flaw("tcp").isEmpty());
-        assertTrue(SecurityLevel.flaw("tcp+encrypted:k1").isEmpty());
+        assertTrue(SecurityLevel.validationError("tcp+ none").isPresent());
+        assertTrue(SecurityLevel.validationError("tcp").isEmpty());
+        assertTrue(SecurityLevel.validationError("tcp+encrypted:k1").isEmpty());
     }
 }
