@@ -28,6 +28,7 @@ abstract class Call {
     private final boolean requiresLeader;
     private final List<Runnable> endListeners = new ArrayList<>();
     private final Deque<Runnable> readyListeners = new ArrayDeque<>();
+    private final Deque<Runnable> sentListeners = new ArrayDeque<>(0);
 
     /** The response that is being sent in chunks, and those that follow it. */
     private final Deque<Response.Cursor> unsent = new ArrayDeque<>(0);
@@ -146,10 +147,18 @@ abstract class Call {
     /** Sends the only response, and ends the call. */
     final void respond(Response<?> response) {
         send(response);
-        if (isSending()) {
-            whenReady(() -> close(Status.OK));
-        } else {
-            close(Status.OK);
+        whenSent(() -> close(Status.OK));
+    }
+
+    /** Runs a task when no response in chunks is incomplete, or the call has ended. It precedes the tasks of {@link #whenReady}. */
+    final void whenSent(Runnable task) {
+        sentListeners.add(task);
+        sent();
+    }
+
+    private void sent() {
+        while (!isSending() && !sentListeners.isEmpty()) {
+            sentListeners.remove().run();
         }
     }
 
@@ -160,6 +169,7 @@ abstract class Call {
             if (isSending()) {
                 beginChunks(unsent.element().whole(), this::sendChunk);
             } else {
+                sent();
                 ready();
             }
             return;
@@ -244,6 +254,7 @@ abstract class Call {
             readyListeners.clear();
             unsent.clear();
             endListeners.forEach(Runnable::run);
+            sent();
         }
     }
 }

@@ -42,6 +42,7 @@ final class ClientWatch {
 
     private final KeyRange range;
     private final Consumer<WatchResponse.Builder> cancel;
+    private final Runnable tryAgain;
 
     /** Null while it does not listen. */
     private @Nullable Subscription subscription;
@@ -51,6 +52,9 @@ final class ClientWatch {
 
     /** The users with which the permission was checked last. */
     private @Nullable Users checked;
+
+    /** The events that wait until the client reads. */
+    private List<RowEvent> kept = List.of();
 
     private boolean isIdle = true;
     private boolean isClosed;
@@ -75,6 +79,7 @@ final class ClientWatch {
                 .build();
         this.range = rangeOf(request);
         this.cancel = cancel;
+        this.tryAgain = () -> call.whenReady(this::resume);
     }
 
     static KeyRange rangeOf(WatchCreateRequest request) {
@@ -93,6 +98,8 @@ final class ClientWatch {
 
     void close() {
         isClosed = true;
+        budget.events().stopWaiting(tryAgain);
+        takeKept();
         unsubscribe();
     }
 
@@ -157,16 +164,43 @@ final class ClientWatch {
     }
 
     private void deliver(long revision, List<RowEvent> events) {
-        if (call.isReady()) {
+        // If it has to read these events again, it must not begin at an older revision, which may be compacted.
+        next = revision;
+        if (events.size() > EventBudget.HUGE_EVENTS) {
+            deliverHuge(revision, events);
+        } else if (call.isReady()) {
             send(revision, events);
-        } else {
+        } else if (budget.events().keep(heapBytes(events))) {
             // It keeps these events. If it read them again, thousands of watches would resume, only to find the buffer
             // full again.
             unsubscribe();
+            // A part of a computed list would refer to the whole revision.
+            kept = List.copyOf(events);
             call.whenReady(() -> {
-                send(revision, events);
+                send(revision, takeKept());
                 resume();
             });
+        } else {
+            suspend();
+        }
+    }
+
+    private List<RowEvent> takeKept() {
+        List<RowEvent> events = kept;
+        kept = List.of();
+        budget.events().forget(heapBytes(events));
+        return events;
+    }
+
+    private void deliverHuge(long revision, List<RowEvent> events) {
+        int count = events.size();
+        if (!call.isReady()) {
+            suspend();
+        } else if (budget.events().beginSending(count, tryAgain)) {
+            call.run(() -> send(revision, events));
+            call.whenSent(() -> budget.events().endSending(count));
+        } else {
+            unsubscribe();
         }
     }
 
@@ -192,8 +226,8 @@ final class ClientWatch {
             isIdle = false;
         }
         if (call.isSending()) {
-            budget.hold(call, events.stream().mapToLong(ClientWatch::heapBytes).sum());
-            call.whenReady(() -> budget.release(call));
+            budget.hold(call, heapBytes(events));
+            call.whenSent(() -> budget.release(call));
         }
     }
 
@@ -206,6 +240,10 @@ final class ClientWatch {
             }
         }
         return items.size();
+    }
+
+    private static long heapBytes(List<RowEvent> events) {
+        return events.stream().mapToLong(ClientWatch::heapBytes).sum();
     }
 
     private static long heapBytes(RowEvent event) {

@@ -26,6 +26,7 @@ final class ResponseBudget {
     static final int MOST_HISTORIES = 2;
 
     private final long halfBytes;
+    private final EventBudget events;
     private final Half smaller = new Half();
     private final Half larger = new Half();
     private final ThrottledWarnings warnings = new ThrottledWarnings();
@@ -37,6 +38,11 @@ final class ResponseBudget {
 
     ResponseBudget(long limitBytes) {
         this.halfBytes = limitBytes / 2;
+        this.events = new EventBudget(halfBytes / 2);
+    }
+
+    EventBudget events() {
+        return events;
     }
 
     /**

@@ -166,6 +166,7 @@ final class Routes {
         responses.closeOvertakenReaders(
                 store.database().oldestRevision(), store.database().revision());
         responses.closeSlowReaders(store.isJoining());
+        responses.events().wakeOne();
     }
 
     /** Ends the calls that would not end by themselves. Other requests are still served, because clients don't repeat a write that is refused. */

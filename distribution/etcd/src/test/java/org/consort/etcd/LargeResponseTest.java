@@ -49,7 +49,7 @@ class LargeResponseTest extends ThreeServers {
 
     @Test
     void concurrent_ranges_take_turns_and_a_watch_sees_the_deletion() throws IOException {
-        try (TestClient client = new TestClient(filledServer())) {
+        try (TestClient client = new TestClient(filledServer("4"))) {
             List<KeyValue> all = client.range(rangeOf("k", "l")).getKvsList();
             assertEquals(KEYS, all.size());
             assertEquals(client.range(rangeOf("k999", "")).getKvs(0), all.get(KEYS - 1));
@@ -77,7 +77,7 @@ class LargeResponseTest extends ThreeServers {
 
     @Test
     void json_clients_get_the_same() throws Exception {
-        EtcdServer server = filledServer();
+        EtcdServer server = filledServer("4");
         List<KeyValue> all = a.range(rangeOf("k", "l")).getKvsList();
         RangeResponse.Builder range = RangeResponse.newBuilder();
         TxnResponse.Builder deleted = TxnResponse.newBuilder();
@@ -102,6 +102,63 @@ class LargeResponseTest extends ThreeServers {
     }
 
     @Test
+    void a_watch_that_stalls_after_a_large_response_delays_no_range() throws IOException {
+        EtcdServer server = filledServer("18");
+        try (TestClient stalling = new TestClient(server);
+                TestClient other = new TestClient(server)) {
+            var stream = watchKeys(stalling, "x", "y", "z");
+            a.put("x", "v".repeat(500_000));
+            Transaction large = Transaction.builder()
+                    .put("etcd", Key.of("y1"), new byte[1_100_000])
+                    .put("etcd", Key.of("y2"), new byte[1_100_000])
+                    .build();
+            database().submit(large).join();
+            a.put("z", "v".repeat(500_000));
+            awaitDelivery(other);
+            assertEquals(1, stream.next().getEventsCount());
+            assertTrue(stream.next().getFragment());
+            assertEquals(1, stream.next().getEventsCount());
+
+            assertEquals(KEYS, other.range(rangeOf("k", "l")).getKvsCount());
+        }
+    }
+
+    @Test
+    void a_stalled_watch_keeps_no_large_deletion_in_memory() throws IOException {
+        try (TestClient client = new TestClient(filledServer("4"))) {
+            var stream = watchKeys(client, "x", "k");
+            a.put("x", "v".repeat(500_000));
+            a.txn(DELETE_ALL);
+            long later = a.put("later", "");
+            awaitDelivery(client);
+            a.compact(later);
+
+            assertEquals(1, stream.next().getEventsCount());
+            assertEquals(later, stream.next().getCompactRevision());
+        }
+    }
+
+    /** One stream with a watch for each prefix. */
+    private static TestClient.Exchange<WatchResponse> watchKeys(TestClient client, String... prefixes) {
+        var stream = client.watchStream();
+        for (String prefix : prefixes) {
+            stream.send(WatchRequest.newBuilder()
+                    .setCreateRequest(WatchCreateRequest.newBuilder()
+                            .setKey(bytes(prefix))
+                            .setRangeEnd(bytes(prefix + "~"))
+                            .setFragment(true)));
+            assertTrue(stream.next().getCreated());
+        }
+        return stream;
+    }
+
+    /** Waits until the event loop of the client's server has had all events. */
+    private void awaitDelivery(TestClient client) {
+        database().watchProgress().join();
+        client.range(rangeOf("none", ""));
+    }
+
+    @Test
     void a_page_can_begin_after_the_longest_key() {
         String longest = "k".repeat(8192);
         a.put(longest, "v");
@@ -111,7 +168,7 @@ class LargeResponseTest extends ThreeServers {
         assertEquals(List.of("l"), b.keys(rangeOf(longest + "\0", "z")));
     }
 
-    private EtcdServer filledServer() throws IOException {
+    private EtcdServer filledServer(String bufferMegabytes) throws IOException {
         a.put("creates the table", "");
         for (int first = 0; first < KEYS; first += 100) {
             Transaction.Builder puts = Transaction.builder();
@@ -123,7 +180,7 @@ class LargeResponseTest extends ThreeServers {
             }
             database().submit(puts.build()).join();
         }
-        return start(consort.group("a"), Map.of("buffers.limit.mb", "4"));
+        return start(consort.group("a"), Map.of("buffers.limit.mb", bufferMegabytes));
     }
 
     private static WatchRequest.Builder watchFrom(long revision) {

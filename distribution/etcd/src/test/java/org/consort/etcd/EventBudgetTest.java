@@ -1,0 +1,26 @@
+package org.consort.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class EventBudgetTest {
+
+    @Test
+    void huge_revisions_take_turns() {
+        EventBudget budget = new EventBudget(1000);
+        List<String> woken = new ArrayList<>();
+        assertTrue(budget.beginSending(5000, () -> woken.add("first")));
+        assertFalse(budget.beginSending(5000, () -> woken.add("second")));
+        assertFalse(budget.beginSending(5000, () -> woken.add("third")));
+        budget.wakeOne();
+        assertEquals(List.of(), woken);
+
+        budget.endSending(5000);
+        assertEquals(List.of("second"), woken);
+    }
+}
