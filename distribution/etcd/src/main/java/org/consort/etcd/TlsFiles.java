@@ -154,7 +154,7 @@ final class TlsFiles {
     private static void checkPair(PublicKey certified, String pem) throws GeneralSecurityException {
         String type = certified.getAlgorithm();
         if (!SIGNATURES.containsKey(type)) {
-            return;
+            throw new KeyException("the key of 'tls.certificate' has the type " + type + ": use RSA or ECDSA");
         }
         byte[] key = Base64.getMimeDecoder().decode(pem.replaceFirst("(?s).*?BEGIN PRIVATE KEY-*([^-]*).*", "$1"));
         Signature signature = Signature.getInstance(SIGNATURES.get(type));

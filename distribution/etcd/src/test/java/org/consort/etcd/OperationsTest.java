@@ -16,6 +16,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.consort.Group;
@@ -75,6 +76,19 @@ class OperationsTest extends ThreeServers {
         mount(second, second);
         awaitMetric(server, "consort_etcd_tls_reload_failed 0");
         assertEquals("CN=second", connect(server, authority));
+    }
+
+    @Test
+    void a_certificate_for_another_type_of_key_is_refused() throws Exception {
+        CertificateBuilder builder = new CertificateBuilder().subject("CN=a").setIsCertificateAuthority(true);
+        X509Bundle old = builder.buildSelfSigned();
+        mount(old, old);
+        TlsFiles files = new TlsFiles(folder.resolve("data/certificate"), folder.resolve("data/key"), Optional.empty());
+
+        mount(builder.algorithm(CertificateBuilder.Algorithm.ed25519).buildSelfSigned(), old);
+        files.reload(Runnable::run);
+
+        assertTrue(files.hasError());
     }
 
     /** Swaps a symbolic link, as Kubernetes does. */
