@@ -57,6 +57,7 @@ import org.consort.etcd.proto.UserRevokeRoleRequest;
 import org.consort.etcd.proto.WatchCreateRequest;
 import org.consort.etcd.proto.WatchRequest;
 import org.consort.etcd.proto.WatchResponse;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -67,6 +68,12 @@ import org.junit.jupiter.api.io.TempDir;
 class AuthTest extends ThreeServers {
 
     private String token;
+
+    /** Until the JVM has compiled the hash function, a busy machine may need longer for a password than a request may take. */
+    @BeforeAll
+    static void compile_the_hash_function() {
+        assertTrue(Passwords.matches("secret", Passwords.userWith("secret")));
+    }
 
     @BeforeEach
     void enable_authentication() {
