@@ -79,7 +79,13 @@ public interface Database {
     CompletableFuture<CommitResult> submit(Transaction transaction);
 
     /**
-     * As {@link #submit}, for a transaction that reads or deletes large ranges. It may return any amount of data, and its ranges may cover all rows of
+     * As {@link #submit}, but a large result shares its rows with the database instead of copying them, so many such transactions can be in progress. If
+     * the database's bundle is updated meanwhile, such a result is lost, and the outcome is reported as unknown.
+     */
+    CompletableFuture<CommitResult> submitShared(Transaction transaction);
+
+    /**
+     * As {@link #submitShared}, for a transaction that reads or deletes large ranges. It may return any amount of data, and its ranges may cover all rows of
      * the database three times. The group applies nothing else meanwhile, which takes about a second for a million rows. The result keeps its rows in
      * memory even if they are deleted, so submit only one such transaction at a time.
      */

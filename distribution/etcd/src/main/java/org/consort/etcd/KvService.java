@@ -74,14 +74,17 @@ record KvService(Store store, int transactionLimit, Executor readers, ResponseBu
         Runnable large = () -> call.await(
                 store.writeLarge(call.credentials(), plan -> planner.apply(plan).andThen(KvService::prepare), readers),
                 call::respond);
-        CompletableFuture<Optional<M>> ordinary = store.write(call.credentials(), planner)
-                .thenApply(response -> Optional.of(response.message()))
+        CompletableFuture<Optional<Response<?>>> ordinary = store.write(call.credentials(), planner)
+                .thenApply(response -> Optional.<Response<?>>of(prepare(response)))
                 .exceptionallyCompose(failure -> EtcdError.isRejection(failure, DatabaseError.LIMIT)
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : CompletableFuture.failedFuture(failure));
         call.await(ordinary, response -> {
             if (response.isPresent()) {
-                call.respond(Response.of(response.get()));
+                if (response.get().hasItems()) {
+                    budget.hold(call, response.get().size());
+                }
+                call.respond(response.get());
             } else if (budget.holdOrWait(call, ResponseBudget.UNKNOWN_BYTES, large)) {
                 large.run();
             }

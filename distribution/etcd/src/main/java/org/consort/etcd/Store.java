@@ -346,7 +346,7 @@ final class Store {
     <T> CompletableFuture<T> write(Credentials credentials, Function<TxnPlan, Function<TxnPlan.Results, T>> planner) {
         TxnPlan plan = new TxnPlan(table);
         Function<TxnPlan.Results, T> response = planner.apply(plan);
-        return write(credentials, plan, database::submit).thenApply(response);
+        return write(credentials, plan, database::submitShared).thenApply(response);
     }
 
     /** The same for a plan with large ranges. It makes the response on the executor. */

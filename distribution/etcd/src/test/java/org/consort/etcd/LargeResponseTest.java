@@ -76,6 +76,24 @@ class LargeResponseTest extends ThreeServers {
     }
 
     @Test
+    void the_responses_of_concurrent_transactions_may_exceed_the_buffers() throws IOException {
+        TxnRequest.Builder read = TxnRequest.newBuilder()
+                .addSuccess(
+                        RequestOp.newBuilder().setRequestRange(rangeOf("k", "l").setLimit(400)));
+        try (TestClient client = new TestClient(filledServer("4"))) {
+            var calls = Stream.generate(() -> client.open("etcdserverpb.KV/Txn", TxnResponse.getDefaultInstance())
+                            .send(read)
+                            .halfClose())
+                    .limit(4)
+                    .toList();
+            client.put("later", "");
+
+            calls.forEach(call -> assertEquals(
+                    400, call.next().getResponses(0).getResponseRange().getKvsCount()));
+        }
+    }
+
+    @Test
     void json_clients_get_the_same() throws Exception {
         EtcdServer server = filledServer("4");
         List<KeyValue> all = a.range(rangeOf("k", "l")).getKvsList();

@@ -111,12 +111,21 @@ final class DatabaseApi implements Database {
     }
 
     @Override
+    public CompletableFuture<CommitResult> submitShared(Transaction transaction) {
+        return submitWithToken(RequestCodec.SHARED_TRANSACTION, transaction);
+    }
+
+    @Override
     public CompletableFuture<CommitResult> submitLarge(Transaction transaction) {
+        return submitWithToken(RequestCodec.LARGE_TRANSACTION, transaction);
+    }
+
+    private CompletableFuture<CommitResult> submitWithToken(int kind, Transaction transaction) {
         AtomicReference<CommitResult> result = new AtomicReference<>();
         long token = registry.largeCallers().add(result::set);
         try {
             return ValueFuture.of(writeRows(
-                            RequestCodec.largeTransaction(token, transaction, clockMillis()),
+                            RequestCodec.sharedTransaction(kind, token, transaction, clockMillis()),
                             outcome -> ResponseCodec.committed(outcome, result.get()))
                     .whenComplete((outcome, failure) -> registry.largeCallers().take(token)));
         } catch (RuntimeException invalid) {

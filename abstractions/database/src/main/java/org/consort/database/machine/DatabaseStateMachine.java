@@ -115,7 +115,8 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             case RequestCodec.DELETE_ONE -> delete(entry, in);
             case RequestCodec.TRANSACTION -> transaction(entry, in, false);
             case RequestCodec.YIELDING_TRANSACTION -> transaction(entry, in, true);
-            case RequestCodec.LARGE_TRANSACTION -> largeTransaction(entry, in);
+            case RequestCodec.LARGE_TRANSACTION -> sharedTransaction(entry, in, RowBudget.large(state.store()));
+            case RequestCodec.SHARED_TRANSACTION -> sharedTransaction(entry, in, RowBudget.ordinary(state.store()));
             case RequestCodec.CREATE -> create(entry, in);
             case RequestCodec.QUOTA -> quota(in);
             case RequestCodec.DROP -> drop(entry, in);
@@ -177,10 +178,15 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
                 : NOTHING;
     }
 
-    private ByteBuffer largeTransaction(Entry entry, ByteReader in) {
+    private ByteBuffer sharedTransaction(Entry entry, ByteReader in, RowBudget budget) {
         long token = in.getLong();
-        TransactionExecutor.Results results = commit(entry, in, false, RowBudget.large(state.store()));
+        TransactionExecutor.Results results = commit(entry, in, false, budget);
         if (entry.isLocal()) {
+            if (budget.isCheapToCopy()) {
+                // Unlike a shared result, a response survives an update of this bundle.
+                return ResponseCodec.results(
+                        results, revision(entry), state.store().revision());
+            }
             CommitResult result =
                     ResponseCodec.shared(results, revision(entry), state.store().revision());
             registry.largeCallers().take(token).ifPresent(caller -> caller.accept(result));

@@ -43,6 +43,9 @@ final class RequestCodec {
     /** Begins with the token of its caller. */
     static final int LARGE_TRANSACTION = 20;
 
+    /** The same with the limits of an ordinary transaction. */
+    static final int SHARED_TRANSACTION = 21;
+
     /** Kinds of steps. */
     static final int IF_REVISION = 1;
 
@@ -186,8 +189,8 @@ final class RequestCodec {
                 new ByteWriter(64 + 64 * transaction.steps().size()).putByte(kind), transaction, clockMillis);
     }
 
-    static ByteBuffer largeTransaction(long token, Transaction transaction, long clockMillis) {
-        return transaction(new ByteWriter(256).putByte(LARGE_TRANSACTION).putLong(token), transaction, clockMillis);
+    static ByteBuffer sharedTransaction(int kind, long token, Transaction transaction, long clockMillis) {
+        return transaction(new ByteWriter(256).putByte(kind).putLong(token), transaction, clockMillis);
     }
 
     private static ByteBuffer transaction(ByteWriter out, Transaction transaction, long clockMillis) {

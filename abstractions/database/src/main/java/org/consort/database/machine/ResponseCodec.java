@@ -66,8 +66,12 @@ final class ResponseCodec {
         return Responses.outcome(outcome, ERRORS, (receipt, in) -> readResults(in));
     }
 
-    /** The outcome of a large transaction, whose response is only its revision. */
+    /** The outcome of a transaction whose result may be shared. Its response is then only its revision. */
     static Outcome<CommitResult> committed(Outcome<ByteBuffer> outcome, @Nullable CommitResult result) {
+        if (outcome instanceof Outcome.Done<ByteBuffer> applied
+                && applied.value().get(applied.value().position()) == RESULTS) {
+            return committed(outcome);
+        }
         Outcome<Long> revision = number(outcome);
         if (!(revision instanceof Outcome.Done<Long> done)) {
             return revision.asFailure();

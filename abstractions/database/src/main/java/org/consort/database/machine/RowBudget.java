@@ -18,6 +18,8 @@ final class RowBudget {
     /** A large transaction may compare, read and delete everything. */
     private static final int PASSES = 3;
 
+    private static final int CHEAP_BYTES = 16 << 10;
+
     private final long floor;
     private final long mostRows;
     private final long mostSkipped;
@@ -90,6 +92,11 @@ final class RowBudget {
                     "the ranges of the transaction have more than " + mostRows
                             + " rows: use smaller ranges in several transactions");
         }
+    }
+
+    /** Whether the result is small. */
+    boolean isCheapToCopy() {
+        return bytes + rows * Limits.ROW_HEAP_BYTES <= CHEAP_BYTES;
     }
 
     /** Counts data that is returned to the caller. */
