@@ -52,19 +52,19 @@
     <module>abstractions/objects</module>
     <module>itests/simulation</module>
     <module>itests/benchmarks</module>
-    <module>distribution/launcher</module>
-    <module>distribution/shell</module>
-    <module>distribution/deployer</module>
-    <module>distribution/http</module>
-    <module>distribution/scheduler</module>
-    <module>distribution/etcd</module>
-    <module>distribution/metrics</module>
-    <module>distribution/console</module>
-    <module>distribution/webconsole</module>
+    <module>distribution/container/launcher</module>
+    <module>distribution/container/shell</module>
+    <module>distribution/container/deployer</module>
+    <module>distribution/management/http</module>
+    <module>distribution/services/scheduler</module>
+    <module>distribution/services/etcd</module>
+    <module>distribution/management/metrics</module>
+    <module>distribution/management/console</module>
+    <module>distribution/management/webconsole</module>
     <module>distribution/demo</module>
-    <module>distribution/embedded</module>
-    <module>distribution/osgi</module>
-    <module>distribution/bom</module>
+    <module>distribution/maven/embedded</module>
+    <module>distribution/container/osgi</module>
+    <module>distribution/maven/bom</module>
     <module>distribution</module>
     <module>itests/containers</module>
     <!-- Last, since it looks at what all others have built. -->

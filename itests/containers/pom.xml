@@ -243,7 +243,7 @@
             <!-- For the project from outside: which Maven builds it, and where that finds what this build has found. -->
             <consort.maven.home>${maven.home}</consort.maven.home>
             <consort.maven.repository>${settings.localRepository}</consort.maven.repository>
-            <consort.osgi>${project.basedir}/../../distribution/osgi/${consort.target}/consort-osgi</consort.osgi>
+            <consort.osgi>${project.basedir}/../../distribution/container/osgi/${consort.target}/consort-osgi</consort.osgi>
             <consort.version>${project.version}</consort.version>
             <consort.distribution>${project.basedir}/../../distribution/${consort.target}/consort-${project.version}</consort.distribution>
           </systemPropertyVariables>

@@ -32,7 +32,7 @@ record Module(String path, Path folder) {
     static final String TESTKIT = "itests/testkit";
 
     /** Its doctor greets seeds as a member does, at the group's security level, and its offline tools read logs. */
-    private static final String LAUNCHER = "distribution/launcher";
+    private static final String LAUNCHER = "distribution/container/launcher";
 
     /** Libraries for the modules of the same layer. */
     private static final Set<String> PARTS = Set.of("protocols/views", "transports/links", "abstractions/models");

@@ -104,7 +104,7 @@ class StructureTest {
                 ".Group.changeVoters(",
                 "ApiRequest");
         Set<String> users = new TreeSet<>();
-        for (JavaClass type : all.get(Repository.modules(module -> module.path().equals("distribution/http"))
+        for (JavaClass type : all.get(Repository.modules(module -> module.path().equals("distribution/management/http"))
                 .get(0))) {
             type.getAccessesFromSelf()
                     .forEach(access -> guards.forEach((resource, guard) -> {

@@ -1,0 +1,248 @@
+package org.consort.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import jakarta.servlet.http.HttpServletRequest;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.consort.Outcome;
+import org.consort.database.Database;
+import org.consort.database.Key;
+import org.consort.database.LockHandle;
+import org.consort.database.LockRequest;
+import org.consort.junit.ConsortExtension;
+import org.consort.spi.Role;
+import org.consort.spi.Utf8;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Crosses every operation of {@code docs/openapi.yaml} with every kind of client, and with every kind of table that it can name. */
+class AccessMatrixTest {
+
+    @RegisterExtension
+    static final ConsortExtension CONSORT = ConsortExtension.withMembers(1)
+            .settings(settings -> settings.protocol("quorum").with("quorum.storage", "durable"));
+
+    /** Clients by their rights, the fewest first. The one without a token is on the loopback address. */
+    private enum Client {
+        READ,
+        WRITE,
+        ANONYMOUS,
+        OPERATE
+    }
+
+    /**
+     * Each line has the weakest client that is admitted, and a request. "reads" and "writes" depend on the table. A request may be one that fails after
+     * its client was admitted.
+     */
+    private static final String RULES = """
+            READ      GET /v1/modules
+            READ      GET /v1/groups
+            READ      GET ~
+            READ      GET ~/view
+            READ      GET ~/members
+            READ      GET ~/statistics
+            READ      GET ~/pulse
+            READ      GET ~/history
+            READ      GET ~/voters
+            OPERATE   POST ~/voters {"add":["nobody"]}
+            READ      GET ~/versions
+            OPERATE   POST ~/versions/raise
+            READ      GET ~/stack
+            ANONYMOUS PUT ~/stack {"protocol":"none","settings":{"storage":"durable"}}
+            OPERATE   PUT ~/stack {"protocol":"none","settings":{"storage":"durable"},"security":"encrypted:k"}
+            OPERATE   PUT ~/stack {"protocol":"none","settings":{"storage":"durable"},"transport":"other"}
+            OPERATE   PUT ~/stack {"protocol":"none","settings":{"storage":"memory"}}
+            WRITE     POST ~/messages
+            WRITE     GET ~/events
+            WRITE     GET ~/deliveries
+            WRITE     GET ~/memory
+            WRITE     GET ~/memory/{region}
+            WRITE     PUT ~/memory/{region}
+            WRITE     POST ~/memory/{region}/put
+            WRITE     POST ~/memory/{region}/cas
+            WRITE     POST ~/memory/{region}/add
+            WRITE     GET ~/tables
+            writes    PUT ~/tables/{table} {"quotaBytes":1}
+            reads     GET ~/tables/{table}/rows
+            reads     GET ~/tables/{table}/rows?read=local
+            reads     GET ~/tables/{table}/row?key=k
+            writes    PUT ~/tables/{table}/row?key=k
+            writes    PUT ~/tables/{table}/row?key=k&revision=0
+            writes    DELETE ~/tables/{table}/row?key=k
+            writes    POST ~/transactions {"steps":[{"do":"get","table":"t","key":"k"},{"do":"delete","table":"{table}","key":"k"}]}
+            writes    POST ~/transactions {"steps":[{"do":"get","table":"t","key":"k"}],"lock":{lock},"token":"{token}","unlock":true}
+            WRITE     GET ~/locks
+            writes    POST ~/locks {"scopes":[{"table":"t","key":"l"},{"table":"{table}","key":"m"}],"waitMillis":0}
+            writes    PUT ~/locks/{lock}?token={token}
+            writes    DELETE ~/locks/{lock}?token={token}
+            WRITE     GET ~/services
+            WRITE     GET ~/services/{service}
+            WRITE     POST ~/services/{service}/{method}
+            READ      GET ~/changes
+            ANONYMOUS POST ~/changes
+            WRITE     GET ~/agreements
+            WRITE     GET ~/agreements/{agreement}
+            WRITE     PUT ~/agreements/{agreement}
+            WRITE     DELETE ~/agreements/{agreement}
+            WRITE     POST ~/agreements/{agreement}/propose
+            WRITE     POST ~/agreements/{agreement}/freeze
+            OPERATE   GET ~/jobs
+            OPERATE   POST ~/jobs {"command":["true"]}
+            OPERATE   GET ~/jobs/{job}
+            OPERATE   GET ~/jobs/{job}/output
+            OPERATE   POST ~/jobs/{job}/cancel
+            READ      GET ~/features
+            READ      GET ~/features/{feature}
+            READ      GET ~/deployments
+            OPERATE   POST ~/features
+            OPERATE   DELETE ~/features/{feature}
+            """;
+
+    private static final List<String> SECRET = List.of("scheduler.jobs", "etcd.auth", "with-etcd-users");
+    private static final List<String> TABLES =
+            Stream.concat(Stream.of("t", "objects.leaders"), SECRET.stream()).toList();
+    private static final HttpSettings.Bounds BOUNDS = HttpSettings.of(Map.of()).bounds();
+    private static final GroupTracker GROUPS = new GroupTracker();
+
+    private record Rule(String weakest, String method, String target, String body) {
+
+        static Rule of(String line) {
+            String[] words = line.replace("~", "/v1/groups/{group}").split(" +", 4);
+            return new Rule(words[0], words[1], words[2], words.length > 3 ? words[3] : "");
+        }
+
+        boolean admits(Client client, String table) {
+            Client least = switch (weakest) {
+                case "reads" -> SECRET.contains(table) ? Client.OPERATE : Client.WRITE;
+                case "writes" -> table.equals("t") ? Client.WRITE : Client.OPERATE;
+                default -> Client.valueOf(weakest);
+            };
+            return client.compareTo(least) >= 0;
+        }
+    }
+
+    static Stream<Rule> rules() {
+        return RULES.lines().map(Rule::of);
+    }
+
+    private static Database database() {
+        return CONSORT.group("a").get(Database.class);
+    }
+
+    @BeforeAll
+    static void create_tables() {
+        TABLES.forEach(table -> database().create(table).join());
+        database().put("etcd.auth", Key.of("with-etcd-users"), new byte[0]).join();
+        GROUPS.add(CONSORT.group("a"));
+    }
+
+    @AfterAll
+    static void close() {
+        GROUPS.pulses().close();
+    }
+
+    @Test
+    void every_operation_has_a_rule() throws IOException {
+        Set<String> operations = new TreeSet<>();
+        new YAMLMapper()
+                .readTree(Path.of("../../../docs/openapi.yaml").toFile())
+                .get("paths")
+                .properties()
+                .forEach(path -> path.getValue()
+                        .fieldNames()
+                        .forEachRemaining(
+                                method -> operations.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
+        operations.removeIf(operation -> operation.startsWith("PARAMETERS"));
+
+        assertEquals(
+                operations,
+                rules().map(rule -> rule.method() + " " + rule.target().replaceFirst("\\?.*", ""))
+                        .collect(Collectors.toCollection(TreeSet::new)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("rules")
+    void exactly_the_clients_with_enough_rights_are_admitted(Rule rule) throws InterruptedException {
+        for (String table : TABLES) {
+            for (Client client : Client.values()) {
+                LockHandle lock = database()
+                        .lock(LockRequest.shared(table, Key.of("held")))
+                        .join();
+                long revision = database().revision();
+                int status = send(client, rule, table, lock).status();
+                boolean isUntouched = Outcome.of(database().unlock(lock)).join().isDone()
+                        && database().revision() == revision;
+
+                String what = client + " gets " + status + " with table " + table;
+                assertEquals(
+                        rule.admits(client, table),
+                        status != Problem.UNAUTHORIZED && status != Problem.FORBIDDEN,
+                        what);
+                assertTrue(isUntouched || rule.admits(client, table), what);
+            }
+        }
+    }
+
+    @Test
+    void the_list_of_locks_reveals_no_keys_of_secret_tables() throws InterruptedException {
+        LockHandle lock = database()
+                .lock(LockRequest.shared("with-etcd-users", Key.of("hidden")))
+                .join();
+        Rule list = Rule.of("WRITE GET ~/locks");
+
+        assertFalse(send(Client.WRITE, list, "", lock).toString().contains("hidden"));
+        assertTrue(send(Client.OPERATE, list, "", lock).toString().contains("hidden"));
+    }
+
+    private static ApiResponse send(Client client, Rule rule, String table, LockHandle lock)
+            throws InterruptedException {
+        UnaryOperator<String> fill = text -> text.replace("{table}", table)
+                .replace("{lock}", String.valueOf(lock.lock()))
+                .replace("{token}", lock.token().toString())
+                .replaceAll("\\{\\w+}", "test");
+        URI target = URI.create(fill.apply(rule.target()));
+        Object request = Proxy.newProxyInstance(
+                AccessMatrixTest.class.getClassLoader(),
+                new Class<?>[] {HttpServletRequest.class},
+                (self, method, arguments) -> switch (method.getName()) {
+                    case "getMethod" -> rule.method();
+                    case "getQueryString" -> target.getRawQuery();
+                    case "getRemoteUser" -> client == Client.ANONYMOUS ? null : "someone";
+                    case "isUserInRole" ->
+                        Role.valueOf(client.name())
+                                .includes(Role.of((String) arguments[0]).orElseThrow());
+                    // The client does not run as this process's user.
+                    case "getHeader" -> arguments[0].equals("X-Forwarded-For") ? "127.0.0.1" : null;
+                    default -> throw new AssertionError(method);
+                });
+        var server = new ApiRequest.ServerContext(
+                GROUPS, new SchedulerTracker(), List.of(), BOUNDS, new AuditLog(), new Exchanges());
+        Routes.Found found = new Routes(new EventStreams(BOUNDS)).find(rule.method(), target.getPath());
+        try {
+            return found.route()
+                    .handler()
+                    .response(new ApiRequest(
+                            (HttpServletRequest) request, found, Utf8.encode(fill.apply(rule.body())), server));
+        } catch (RuntimeException e) {
+            return Problem.of(e).response();
+        }
+    }
+}

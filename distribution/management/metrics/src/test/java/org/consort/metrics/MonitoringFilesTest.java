@@ -1,0 +1,103 @@
+package org.consort.metrics;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.consort.spi.NameSuggestions;
+import org.junit.jupiter.api.Test;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+
+/** The dashboard, the alerts and the manual use the names of existing metrics. */
+class MonitoringFilesTest {
+
+    private static final Path SHIPPED = Path.of("../../src/main/deployment/monitoring");
+    private static final Path MANUAL = Path.of("../../../docs/operations.md");
+    private static final Pattern METRIC = Pattern.compile("\\b(?:consort|jvm|process)_[a-z_]+\\b");
+
+    /** {@link MetricCatalogueTest} checks that a scrape has these metrics. */
+    private static Set<String> known() {
+        Set<String> known = MetricCatalogue.names();
+        JvmMetrics.read()
+                .forEach(of -> known.add(of.getMetadata().getName() + (of instanceof CounterSnapshot ? "_total" : "")));
+        return known;
+    }
+
+    private static Set<String> named(String text) {
+        return METRIC.matcher(text).results().map(MatchResult::group).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static void assertKnown(Set<String> names) {
+        Set<String> known = known();
+        for (String name : names) {
+            String family = name.replaceFirst("_(bucket|sum|count)$", "");
+            assertTrue(
+                    known.contains(name) || known.contains(family),
+                    "no metric " + name + "; nearest: " + NameSuggestions.to(name, known));
+        }
+    }
+
+    @Test
+    void the_dashboard_asks_for_metrics_that_there_are() throws IOException {
+        List<String> queries = new ArrayList<>();
+        try (JsonParser json = new JsonFactory()
+                .createParser(SHIPPED.resolve("grafana-dashboard.json").toFile())) {
+            while (json.nextToken() != null) {
+                if (json.currentToken() == JsonToken.FIELD_NAME
+                        && Set.of("expr", "query").contains(json.currentName())) {
+                    queries.add(String.valueOf(json.nextTextValue()));
+                }
+            }
+        }
+        assertTrue(queries.size() > 30, queries.toString());
+        assertKnown(named(String.join(" ", queries)));
+    }
+
+    @Test
+    void each_alert_asks_for_metrics_that_there_are_and_the_manual_has_its_remedy() throws IOException {
+        String manual = Files.readString(MANUAL);
+        for (Map<?, ?> rule : alerts()) {
+            Set<String> asked = named(String.valueOf(rule.get("expr")));
+            assertTrue(!asked.isEmpty(), rule.toString());
+            assertKnown(asked);
+            assertTrue(manual.contains("| `" + rule.get("alert") + "` |"), "no remedy for " + rule.get("alert"));
+            assertTrue(Set.of("critical", "warning").contains(((Map<?, ?>) rule.get("labels")).get("severity")));
+        }
+    }
+
+    @Test
+    void the_manual_lists_every_metric_and_no_other() throws IOException {
+        Set<String> listed = named(Files.readString(MANUAL));
+        assertKnown(listed);
+        Set<String> left = new TreeSet<>(known());
+        left.removeAll(listed);
+        assertEquals(Set.of(), left, "not in docs/operations.md");
+    }
+
+    private static List<Map<?, ?>> alerts() throws IOException {
+        Yaml yaml = new Yaml(new SafeConstructor(new LoaderOptions()));
+        Map<?, ?> file = yaml.load(Files.readString(SHIPPED.resolve("prometheus-alerts.yaml")));
+        List<Map<?, ?>> rules = new ArrayList<>();
+        for (Object group : (List<?>) file.get("groups")) {
+            ((List<?>) ((Map<?, ?>) group).get("rules")).forEach(rule -> rules.add((Map<?, ?>) rule));
+        }
+        assertTrue(rules.size() > 10, rules.toString());
+        return rules;
+    }
+}

@@ -1,0 +1,430 @@
+package org.consort.scheduler.node;
+
+import static org.consort.scheduler.Job.State.CANCELLED;
+import static org.consort.scheduler.Job.State.FAILED;
+import static org.consort.scheduler.Job.State.LOST;
+import static org.consort.scheduler.Job.State.QUEUED;
+import static org.consort.scheduler.Job.State.RUNNING;
+import static org.consort.scheduler.Job.State.SKIPPED;
+import static org.consort.scheduler.Job.State.SUCCEEDED;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.consort.ErrorCode;
+import org.consort.GroupListener;
+import org.consort.MemberId;
+import org.consort.Message;
+import org.consort.Outcome;
+import org.consort.ProtocolStack;
+import org.consort.RejectedException;
+import org.consort.StackChangeResult;
+import org.consort.database.Database;
+import org.consort.database.Key;
+import org.consort.scheduler.Job;
+import org.consort.scheduler.JobSpec;
+import org.consort.scheduler.JobTarget;
+import org.consort.scheduler.Scheduler;
+import org.consort.scheduler.SchedulerError;
+import org.consort.spi.Settings;
+import org.consort.testkit.transport.Await;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Schedulers of three members, with real commands. Member c runs none. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "jobs need setsid and /proc")
+class SchedulerTest {
+
+    private static final int TIMEOUT_SECONDS = 60;
+    private static final Await AWAIT = Await.real(TIMEOUT_SECONDS * 1000L);
+    private static final int KEPT = 50;
+    private static final Capacity TWO = new Capacity(2, true, KEPT);
+    private static final Capacity NONE = new Capacity(0, true, KEPT);
+
+    @TempDir
+    private Path folder;
+
+    private TestMembers members;
+
+    @BeforeEach
+    void open() throws Exception {
+        members = new TestMembers(folder, TWO, TWO, NONE);
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        members.close();
+    }
+
+    @Test
+    void jobs_from_before_the_group_was_protected_never_run() throws Exception {
+        for (int member = 0; member < 3; member++) {
+            members.scheduler(member).resize(new Capacity(2, false, KEPT));
+        }
+        Scheduler scheduler = members.at(0);
+        Job queued = get(scheduler.submit(JobSpec.of("true").id("queued").attempts(2)));
+        Job forged = JobLifecycle.begun(queued, new MemberId("outsider", 1), JobTable.now());
+        get(Outcome.of(
+                members.group(0).get(Database.class).put(JobTable.JOBS, Key.of("forged"), JobText.write(forged))));
+
+        Outcome<StackChangeResult> outcome = get(
+                Outcome.of(members.group(0).changeStack(ProtocolStack.of("ring").secured("encrypted:k1"))));
+        assertTrue(outcome instanceof Outcome.Done, outcome::toString);
+
+        assertEquals(SKIPPED, get(scheduler.finished("queued")).state());
+        assertEquals(LOST, get(scheduler.finished("forged")).state());
+        for (int member = 0; member < 3; member++) {
+            get(Outcome.of(members.group(member).readPoint()));
+        }
+        get(scheduler.submit(JobSpec.of("true").id("later")));
+        assertEquals(SUCCEEDED, get(scheduler.finished("later")).state());
+    }
+
+    @Test
+    void a_member_that_is_no_operator_can_neither_add_nor_alter_a_command() throws Exception {
+        members.close();
+        members = new TestMembers(folder, "a", NONE, NONE);
+        Scheduler operator = members.at(0);
+        JobTable intruder = new JobTable(members.group(1).get(Database.class));
+        assertTrue(get(Outcome.of(members.at(1).submit(JobSpec.of("true")))).isRejected(SchedulerError.NOT_ALLOWED));
+        get(intruder.submit(JobSpec.of("true").id("added")));
+        get(operator.submit(JobSpec.of("false").id("altered")));
+        get(intruder.change(
+                "altered", job -> JobLifecycle.submitted(JobSpec.of("true").id("altered"), JobTable.now())));
+        get(operator.submit(JobSpec.of("true").id("own")));
+
+        members.scheduler(0).resize(TWO);
+        assertEquals(SUCCEEDED, get(operator.finished("own")).state());
+        get(intruder.change("own", job -> JobLifecycle.submitted(job.spec(), JobTable.now())));
+        get(operator.submit(JobSpec.of("true").id("last")));
+        get(operator.finished("last"));
+
+        for (String id : List.of("added", "altered", "own")) {
+            assertEquals(Job.State.QUEUED, get(operator.job(id)).orElseThrow().state(), id);
+        }
+    }
+
+    @Test
+    void a_member_that_is_no_operator_cannot_repeat_a_job_whose_member_is_alive() throws Exception {
+        members.close();
+        members = new TestMembers(folder, "a", new Capacity(3, true, KEPT), NONE, NONE, NONE);
+        Scheduler operator = members.at(0);
+        JobTable intruder = new JobTable(members.group(3).get(Database.class));
+        List<String> ids = List.of("reset", "requeued", "seized");
+        for (String id : ids) {
+            get(operator.submit(JobSpec.of("sleep", "1000").id(id).attempts(3)));
+            await(id, RUNNING);
+        }
+        members.scheduler(0).resize(NONE);
+
+        get(intruder.change("reset", job -> JobLifecycle.submitted(job.spec(), JobTable.now())));
+        for (VersionedJob job : get(intruder.jobs())) {
+            if (!job.id().equals("reset")) {
+                Job next = job.id().equals("seized")
+                        ? JobLifecycle.begun(job.job(), members.group(3).self(), JobTable.now())
+                        : JobLifecycle.deserted(job.job(), JobTable.now());
+                get(intruder.replace(job, next, Optional.empty())).orThrow();
+            }
+        }
+        members.leave(3);
+        await("seized", QUEUED);
+        members.scheduler(1).resize(new Capacity(4, true, KEPT));
+        get(operator.submit(JobSpec.of("true").id("last")));
+        get(operator.finished("last"));
+
+        for (String id : ids) {
+            assertEquals(QUEUED, get(operator.job(id)).orElseThrow().state(), id);
+        }
+    }
+
+    @Test
+    void a_scheduler_that_stops_reports_the_jobs_that_it_ends() throws Exception {
+        Scheduler scheduler = members.at(2);
+        members.scheduler(1).resize(NONE);
+        JobSpec spec = JobSpec.shell("echo up >> " + folder + "/runs; [ $CONSORT_ATTEMPT = 2 ] || exec sleep 1000");
+        get(scheduler.submit(spec.id("once")));
+        get(scheduler.submit(spec.id("again").attempts(2)));
+        AWAIT.until("both run at a", () -> lines("runs").size() == 2);
+
+        members.scheduler(0).close();
+        members.scheduler(1).resize(TWO);
+
+        Job lost = get(scheduler.finished("once"));
+        assertEquals(LOST, lost.state());
+        assertEquals("the scheduler of member a was stopped during attempt 1", lost.detail());
+        assertEquals(SUCCEEDED, get(scheduler.finished("again")).state());
+    }
+
+    @Test
+    void an_invalid_id_is_an_illegal_argument() {
+        Scheduler scheduler = members.at(0);
+        for (String id : new String[] {null, "", "x".repeat(2000)}) {
+            assertThrows(IllegalArgumentException.class, () -> scheduler.cancel(id));
+            assertThrows(IllegalArgumentException.class, () -> scheduler.finished(id));
+            assertThrows(IllegalArgumentException.class, () -> scheduler.job(id));
+            assertThrows(IllegalArgumentException.class, () -> scheduler.output(id));
+        }
+    }
+
+    @Test
+    void a_request_for_an_unreadable_job_is_not_retryable() throws Exception {
+        get(members.at(0).jobs());
+        get(members.group(0).get(Database.class).put(JobTable.JOBS, Key.of("garbled"), new byte[] {'?'}));
+
+        assertEquals(Outcome.Reason.REFUSED, whyNotExecuted(members.at(0).cancel("garbled")));
+    }
+
+    @Test
+    void finished_fails_if_the_job_cannot_be_read_after_a_gap_in_the_watch() throws Exception {
+        CompletableFuture<Job> end = new CompletableFuture<>();
+        JobTable table = new JobTable(members.group(2).get(Database.class));
+        members.leave(2);
+
+        new JobCompletion(table, "job", end).compacted(1, 2);
+
+        assertEquals(Outcome.Reason.NOT_A_MEMBER, whyNotExecuted(end));
+    }
+
+    private static Outcome.Reason whyNotExecuted(CompletableFuture<?> request) throws Exception {
+        return assertInstanceOf(Outcome.NotExecuted.class, get(Outcome.of(request)))
+                .reason();
+    }
+
+    @Test
+    void a_job_is_run_once_and_all_members_know_how_it_ended() throws Exception {
+        JobSpec spec = JobSpec.shell("echo once >> " + folder + "/runs; echo said; exit 3");
+        Job queued = get(members.at(2).submit(spec));
+        assertEquals(queued.index(), get(members.at(0).submit(spec)).index(), "the same again is the same job");
+
+        Job job = get(members.at(1).finished(spec.id()));
+
+        assertEquals(FAILED, job.state());
+        assertEquals(3, job.exitCode().orElseThrow());
+        for (int member = 0; member < 3; member++) {
+            assertEquals(job, get(members.at(member).job(spec.id())).orElseThrow());
+            assertEquals(
+                    "said\n",
+                    get(members.at(member).output(spec.id())).orElseThrow().text());
+        }
+        assertEquals(List.of("once"), Files.readAllLines(folder.resolve("runs")));
+    }
+
+    @Test
+    void a_callback_cannot_wait_for_the_scheduler() {
+        CompletableFuture<Scheduler> called = new CompletableFuture<>();
+        CompletableFuture<Void> checked = called.thenAccept(scheduler -> List.of(
+                        scheduler.submit(JobSpec.of("true")),
+                        scheduler.cancel("x"),
+                        scheduler.finished("x"),
+                        scheduler.job("x"),
+                        scheduler.jobs(),
+                        scheduler.output("x"))
+                .forEach(future -> assertThrows(IllegalStateException.class, () -> future.get(0, TimeUnit.SECONDS))));
+        members.group(0).listen(new GroupListener() {
+            @Override
+            public void onMessage(Message message) {
+                called.complete(members.at(0));
+            }
+        });
+
+        get(Outcome.of(members.group(0).submit(ByteBuffer.allocate(1))));
+
+        get(checked);
+    }
+
+    @Test
+    void another_job_of_the_same_id_is_refused_and_so_is_one_after_nothing() {
+        get(members.at(0).submit(JobSpec.of("true").id("x")));
+
+        assertEquals(
+                SchedulerError.ID_TAKEN,
+                refusal(members.at(1).submit(JobSpec.of("false").id("x"))));
+        assertEquals(
+                SchedulerError.NO_SUCH_JOB,
+                refusal(members.at(1).submit(JobSpec.of("true").after("y"))));
+        assertEquals(SchedulerError.NO_SUCH_JOB, refusal(members.at(1).cancel("y")));
+        assertEquals(SchedulerError.NO_SUCH_JOB, refusal(members.at(1).finished("y")));
+    }
+
+    @Test
+    void jobs_wait_for_those_before_them_and_are_skipped_if_one_fails() {
+        Scheduler scheduler = members.at(0);
+        get(scheduler.submit(
+                JobSpec.shell("sleep 0.2; echo 1 >> " + folder + "/order").id("first")));
+        get(scheduler.submit(JobSpec.shell("echo 2 >> " + folder + "/order; exit 1")
+                .id("second")
+                .after("first")));
+        get(scheduler.submit(JobSpec.of("true").id("third").after("first", "second")));
+        get(scheduler.submit(JobSpec.of("true").id("fourth").after("third")));
+
+        Job last = get(scheduler.finished("fourth"));
+
+        assertEquals(SKIPPED, last.state());
+        assertTrue(last.detail().contains("'third'"), last.detail());
+        assertEquals(FAILED, get(scheduler.job("second")).orElseThrow().state());
+        assertEquals(List.of("1", "2"), lines("order"));
+    }
+
+    @Test
+    void a_job_runs_where_it_is_to_run_or_waits() {
+        Scheduler scheduler = members.at(0);
+        JobSpec spec = JobSpec.of("true");
+        get(scheduler.submit(spec.id("named").at(JobTarget.member("b"))));
+        get(scheduler.submit(spec.id("letter").at(JobTarget.having(Map.of("letter", "a")))));
+        get(scheduler.submit(spec.id("nowhere").at(JobTarget.member("c"))));
+        get(scheduler.submit(spec.id("later")));
+
+        assertEquals("b", memberOf(get(scheduler.finished("named"))));
+        assertEquals("a", memberOf(get(scheduler.finished("letter"))));
+        get(scheduler.finished("later"));
+        assertEquals(QUEUED, get(scheduler.job("nowhere")).orElseThrow().state());
+        members.scheduler(2).resize(TWO);
+        assertEquals("c", memberOf(get(scheduler.finished("nowhere"))));
+    }
+
+    @Test
+    void a_member_runs_no_jobs_in_an_unprotected_group_unless_it_is_configured_to() {
+        Scheduler scheduler = members.at(2);
+        members.scheduler(2).resize(Capacity.of(new Settings("scheduler", Map.of("slots", "2"))));
+
+        get(scheduler.submit(JobSpec.of("true").id("refused").at(JobTarget.member("c"))));
+        get(scheduler.submit(JobSpec.of("true").id("later").at(JobTarget.member("a"))));
+        get(scheduler.finished("later"));
+
+        assertEquals(QUEUED, get(scheduler.job("refused")).orElseThrow().state());
+        members.scheduler(2).resize(TWO);
+        assertEquals(SUCCEEDED, get(scheduler.finished("refused")).state());
+    }
+
+    @Test
+    void a_job_is_cancelled_while_it_waits_and_while_it_runs_at_another_member() {
+        Scheduler scheduler = members.at(2);
+        get(scheduler.submit(
+                JobSpec.shell("echo up; exec sleep 1000").id("long").at(JobTarget.member("a"))));
+        get(scheduler.submit(JobSpec.of("true").id("never").after("long")));
+        await("long", RUNNING);
+
+        assertEquals(CANCELLED, get(scheduler.cancel("never")).state());
+        get(scheduler.cancel("long"));
+
+        Job ended = get(scheduler.finished("long"));
+        assertEquals(CANCELLED, ended.state());
+        assertEquals(ended, get(scheduler.cancel("long")), "it has ended, and stays as it is");
+    }
+
+    @Test
+    void what_a_member_ran_that_left_is_lost_unless_it_may_run_again() {
+        Scheduler scheduler = members.at(2);
+        String line = "echo $CONSORT_JOB $CONSORT_ATTEMPT >> " + folder + "/runs; [ -e " + folder
+                + "/go ] || exec sleep 1000";
+        members.scheduler(1).resize(NONE);
+        get(scheduler.submit(JobSpec.shell(line).id("once")));
+        get(scheduler.submit(JobSpec.shell(line).id("again").attempts(2)));
+        AWAIT.until("both run at a", () -> lines("runs").size() == 2);
+        write("go");
+        members.scheduler(1).resize(TWO);
+
+        members.leave(0);
+
+        assertEquals(LOST, get(scheduler.finished("once")).state());
+        assertEquals(SUCCEEDED, get(scheduler.finished("again")).state());
+        assertEquals(Set.of("once 1", "again 1", "again 2"), Set.copyOf(lines("runs")));
+    }
+
+    @Test
+    void a_scheduler_that_is_opened_anew_sees_to_the_jobs_of_the_one_before() throws Exception {
+        Scheduler scheduler = members.at(2);
+        get(scheduler.submit(JobSpec.of("sleep", "1000").id("once").at(JobTarget.member("a"))));
+        await("once", RUNNING);
+
+        members.reopen(0, folder, TWO);
+
+        assertEquals(LOST, get(scheduler.finished("once")).state());
+    }
+
+    @Test
+    void the_documented_example_does_what_it_says() throws Exception {
+        Job sent = get(new Nightly(members.at(2)).report(LocalDate.of(2026, 12, 17)));
+
+        assertEquals(SUCCEEDED, sent.state());
+        assertEquals(
+                "2026-12-17 is counted\n",
+                get(members.at(1).output(sent.id())).orElseThrow().text());
+        Path module = Path.of("").toAbsolutePath();
+        String source = Files.readString(module.resolve("src/test/java/org/consort/scheduler/node/Nightly.java"));
+        String page = Files.readString(module.resolve("../../../docs/scheduler.md"));
+        String example = source.substring(source.indexOf("/** Makes a report"));
+        assertTrue(page.contains("```java\n" + example + "```"), "copy Nightly.java into docs/scheduler.md");
+    }
+
+    @Test
+    void many_jobs_end_and_the_oldest_are_forgotten() {
+        int jobs = KEPT + 30;
+        List<CompletableFuture<Job>> ended = new ArrayList<>();
+        for (int i = 0; i < jobs; i++) {
+            Scheduler scheduler = members.at(i % 3);
+            JobSpec spec = JobSpec.of("true").id("j" + i);
+            ended.add(scheduler.submit(spec).thenCompose(job -> scheduler.finished(spec.id())));
+        }
+
+        ended.forEach(end -> assertEquals(SUCCEEDED, get(end).state()));
+
+        AWAIT.until("the oldest are forgotten", () -> get(members.at(0).jobs()).size() <= KEPT);
+        get(members.at(0).submit(JobSpec.of("true").id("last")));
+        get(members.at(0).finished("last"));
+    }
+
+    private void await(String id, Job.State state) {
+        AWAIT.until(
+                id + " is " + state,
+                () -> get(members.at(2).job(id)).orElseThrow().state() == state);
+    }
+
+    private static <T> T get(CompletableFuture<T> future) {
+        return future.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+    }
+
+    private static ErrorCode refusal(CompletableFuture<?> future) {
+        Throwable why =
+                assertThrows(CompletionException.class, () -> get(future)).getCause();
+        return ((RejectedException) why).errorCode();
+    }
+
+    private static String memberOf(Job job) {
+        return job.attempt().orElseThrow().member().name();
+    }
+
+    private List<String> lines(String file) {
+        try {
+            Path path = folder.resolve(file);
+            return Files.exists(path) ? Files.readAllLines(path) : List.of();
+        } catch (java.io.IOException e) {
+            throw new java.io.UncheckedIOException(e);
+        }
+    }
+
+    private void write(String file) {
+        try {
+            Files.createFile(folder.resolve(file));
+        } catch (java.io.IOException e) {
+            throw new java.io.UncheckedIOException(e);
+        }
+    }
+}
