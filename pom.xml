@@ -75,7 +75,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
-    <!-- A placeholder until the project has a public address: see docs/RELEASING.md. -->
+    <!-- A placeholder until the project has a public address: see docs/internals/releasing.md. -->
     <repository.url>https://example.org/consort</repository.url>
     <!-- True in the modules that are not published. -->
     <maven.deploy.skip>false</maven.deploy.skip>
@@ -105,7 +105,7 @@
     <archives.skip>true</archives.skip>
     <bnd.baseline.skip>true</bnd.baseline.skip>
 
-    <!-- The default tier of tests: see docs/testing.md. -->
+    <!-- The default tier of tests: see docs/internals/testing.md. -->
     <excludedGroups>full,outside</excludedGroups>
     <consort.scale>0.05</consort.scale>
     <consort.fresh>false</consort.fresh>
@@ -911,7 +911,7 @@ Consort-Holds: node
       </build>
     </profile>
     <profile>
-      <!-- What Maven Central requires: see docs/RELEASING.md. -->
+      <!-- What Maven Central requires: see docs/internals/releasing.md. -->
       <id>release</id>
       <properties>
         <archives.skip>false</archives.skip>
@@ -935,7 +935,7 @@ Consort-Holds: node
                     <requireProperty>
                       <property>repository.url</property>
                       <regex>https://(?!example\.org/).+</regex>
-                      <regexMessage>repository.url in pom.xml is a placeholder, and a release can't be changed later: see docs/RELEASING.md</regexMessage>
+                      <regexMessage>repository.url in pom.xml is a placeholder, and a release can't be changed later: see docs/internals/releasing.md</regexMessage>
                     </requireProperty>
                   </rules>
                 </configuration>

@@ -24,7 +24,7 @@ class Guide:
 
     def __init__(self, page, folder):
         self.folder, self.exports, self.servers = folder, "", {}
-        self.sections = dict(section.split("\n", 1) for section in (ROOT / "docs" / page).read_text().split("\n## "))
+        self.sections = dict(section.split("\n", 1) for section in (ROOT / "docs/guide" / page).read_text().split("\n## "))
         self.export(f"export PATH={shlex.quote(str(Path(os.environ['CONSORT']).parent))}:$PATH TMPDIR={shlex.quote(str(folder))}")
 
     def export(self, command):

@@ -1,7 +1,7 @@
 # Three nodes that form the group 'main', whichever of them starts first. Before you apply this file:
 #   printf 'k1 = %s\n' "$(openssl rand -base64 32)" >group; printf 'ops = %s\n' "$(openssl rand -hex 32)" >http
 #   kubectl create secret generic consort --from-file=group --from-file=http && rm group http
-# and set 'image' below to that of your registry. See docs/deployment.md.
+# and set 'image' below to that of your registry. See docs/operations/deployment.md.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -21,7 +21,7 @@ data:
     seeds = dns:consort:7800
     # More than half of 'replicas'. This many nodes have to find each other before they found the group.
     found.quorum = 2
-    # With the name of the secret, so that a second one can be added: docs/security-levels.md.
+    # With the name of the secret, so that a second one can be added: docs/operations/security-levels.md.
     security = encrypted:k1
     security.secrets = ${env:CONSORT_HOME}/secrets/group
   org.consort.http.cfg: |

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The configuration of a node for one group. Settings that are missing have the defaults in {@code docs/configuration.md}.
+ * The configuration of a node for one group. Settings that are missing have the defaults in {@code docs/reference/configuration.md}.
  *
  * @param name the group's name
  * @param protocol type of the protocol that a founder starts with; a joiner adopts the group's

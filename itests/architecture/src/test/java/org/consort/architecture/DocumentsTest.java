@@ -70,7 +70,7 @@ class DocumentsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "docs/from-jgroups.md")
+    @ValueSource(strings = "docs/guide/from-jgroups.md")
     void examples_compile(String page, @TempDir Path out) throws IOException {
         Matcher example = EXAMPLE.matcher(Repository.text(Repository.root().resolve(page)));
         int found = 0;
@@ -88,7 +88,7 @@ class DocumentsTest {
         Path checkers = Repository.root().resolve("itests/testkit/src/main/java/org/consort/testkit/check");
         List<String> missing = new ArrayList<>();
         int found = 0;
-        Matcher row = CHECKERS.matcher(Repository.text(Repository.root().resolve("docs/guarantees.md")));
+        Matcher row = CHECKERS.matcher(Repository.text(Repository.root().resolve("docs/reference/guarantees.md")));
         while (row.find()) {
             for (String name : row.group(1).replace("`", "").split(", ")) {
                 found++;
@@ -106,11 +106,11 @@ class DocumentsTest {
     @ValueSource(
             strings = {
                 "README.md",
-                "docs/extending.md",
-                "docs/abstractions/objects.md",
-                "docs/testing-applications.md",
-                "docs/messages.md",
-                "docs/abstractions/collectives.md"
+                "docs/guide/extending.md",
+                "docs/guide/objects.md",
+                "docs/guide/testing-applications.md",
+                "docs/guide/messages.md",
+                "docs/guide/collectives.md"
             })
     void every_example_stands_in_a_source_that_is_compiled(String page) {
         String text = Repository.text(Repository.root().resolve(page));

@@ -14,7 +14,7 @@ import org.consort.architecture.planted.right.Right;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Each part of the host can be read and changed alone. See {@code docs/host.md}. */
+/** Each part of the host can be read and changed alone. See {@code docs/internals/host.md}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HostStructureTest {
 

@@ -41,7 +41,7 @@ class LogCodesTest {
             }
         }
         List<String> listed = new ArrayList<>();
-        Matcher row = LISTED.matcher(Repository.text(Repository.root().resolve("docs/log-codes.md")));
+        Matcher row = LISTED.matcher(Repository.text(Repository.root().resolve("docs/reference/log-codes.md")));
         while (row.find()) {
             listed.add(row.group(1));
         }
@@ -49,8 +49,8 @@ class LogCodesTest {
         assertEquals(
                 List.of(),
                 bare,
-                "warnings without a code: take the next free one, and explain it in docs/log-codes.md");
+                "warnings without a code: take the next free one, and explain it in docs/reference/log-codes.md");
         assertTrue(said.size() > 40, said.toString());
-        assertEquals(List.copyOf(said), listed.stream().sorted().toList(), "docs/log-codes.md has each code once");
+        assertEquals(List.copyOf(said), listed.stream().sorted().toList(), "docs/reference/log-codes.md has each code once");
     }
 }

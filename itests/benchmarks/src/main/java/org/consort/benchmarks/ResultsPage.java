@@ -36,7 +36,7 @@ final class ResultsPage {
             %s
             Within a batch, the products ran alternately. Each bar shows the median of the runs, and its line shows the
             range. The option `warm` is the warm-up in milliseconds. `itests/benchmarks/run page` generates this page from
-            [performance.txt](performance.txt). To run the benchmarks yourself, see [Benchmarks](benchmarks.md).
+            [performance.txt](performance.txt). To run the benchmarks yourself, see [Benchmarks](../internals/benchmarks.md).
 
             ![Medians by product](performance.svg)
 
@@ -76,7 +76,7 @@ final class ResultsPage {
 
 
             The fault lasts `time` ms. A longer wait means that the product did not resume until the fault was over. Rows
-            that name another victim or one direction are [variants](benchmarks.md#silent-members).
+            that name another victim or one direction are [variants](../internals/benchmarks.md#silent-members).
 
             | | median | min … max | victim serves again after, ms | most acknowledged writes lost | runs | options |
             |---|---|---|---|---|---|---|

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of {@code docs/backup.md}. */
+/** Runs the commands of {@code docs/operations/backup.md}. */
 @Tag("full")
 class BackupRunbookTest {
     @Test
@@ -20,7 +20,7 @@ class BackupRunbookTest {
         try {
             home.run("start").expect(0);
             new DocumentedSession(folder, ConsortScript.distribution().resolve("bin"))
-                    .follow("docs/backup.md", page -> page);
+                    .follow("docs/operations/backup.md", page -> page);
             Await.until(
                     "the node has deleted its copy",
                     () -> Files.notExists(home.folder().resolve("data/log-main/backup")),

@@ -37,7 +37,7 @@ class DocumentedSessionTest {
         homes = made.stream().map(home -> folder.resolve(home.name())).toList();
         program("bin/consort", "exec " + ConsortScript.distribution().resolve("bin/consort") + " \"$@\"");
 
-        new DocumentedSession(folder, folder).follow("docs/scheduler.md", page -> {
+        new DocumentedSession(folder, folder).follow("docs/guide/scheduler.md", page -> {
             String text = page;
             for (int number = 0; number < made.size(); number++) {
                 text = text.replace(
@@ -62,7 +62,7 @@ class DocumentedSessionTest {
         String offline = "feature install --repository " + System.getProperty("consort.maven.repository");
 
         new DocumentedSession(folder, folder.resolve("programs"))
-                .follow("docs/tutorial.md", page -> page.replace("feature install", offline));
+                .follow("docs/guide/tutorial.md", page -> page.replace("feature install", offline));
     }
 
     private void program(String name, String script) throws IOException {

@@ -144,8 +144,8 @@ class DurableTest {
     private String documented(TestHome home, String... words) throws Exception {
         String line = "consort " + String.join(" ", words);
         assertTrue(
-                (Files.readString(Path.of("../../docs/voters.md"))
-                                + Files.readString(Path.of("../../docs/upgrades.md")))
+                (Files.readString(Path.of("../../docs/operations/voters.md"))
+                                + Files.readString(Path.of("../../docs/operations/upgrades.md")))
                         .replace("'", "")
                         .lines()
                         .anyMatch(line::equals),

@@ -226,7 +226,7 @@ class FeatureCommandsTest {
         String feature = Files.readString(DOCS.resolve("templates/feature/checks.json"));
 
         assertTrue(feature.lines().count() <= 10);
-        assertTrue(Files.readString(DOCS.resolve("features.md")).contains(feature));
-        assertTrue(Files.readString(DOCS.resolve("tutorial.md")).contains(feature));
+        assertTrue(Files.readString(DOCS.resolve("guide/features.md")).contains(feature));
+        assertTrue(Files.readString(DOCS.resolve("guide/tutorial.md")).contains(feature));
     }
 }

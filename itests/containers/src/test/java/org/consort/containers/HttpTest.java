@@ -150,7 +150,7 @@ class HttpTest {
     void every_example_of_the_manual_is_answered_as_the_contract_says() throws Exception {
         start("a", "b", "c");
         OpenApiContract openApi = new OpenApiContract(DOCS.resolve("openapi.yaml"));
-        List<Curl> examples = Curl.in(DOCS.resolve("http.md"));
+        List<Curl> examples = Curl.in(DOCS.resolve("reference/http.md"));
         provideNotes(1);
         assertTrue(examples.size() > 40, "only " + examples.size() + " examples");
         JsonNode lock = new ObjectMapper().createObjectNode();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A new protocol, from the template to a group under load: follows {@code docs/extending.md}, as somebody from outside would. */
+/** A new protocol, from the template to a group under load: follows {@code docs/guide/extending.md}, as somebody from outside would. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
 class OwnProtocolTest {

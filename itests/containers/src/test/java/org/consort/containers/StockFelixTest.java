@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows {@code docs/other-containers.md}. {@code .ci/outside containers} adds Karaf, and several members. */
+/** Follows {@code docs/operations/other-containers.md}. {@code .ci/outside containers} adds Karaf, and several members. */
 class StockFelixTest {
 
     private static final Path OSGI = Path.of(System.getProperty("consort.osgi", ""));
@@ -125,7 +125,7 @@ class StockFelixTest {
 
     private static String step(String name) throws IOException {
         return Pattern.compile("(?s)<!-- " + name + " -->\n```sh\n(.*?)```")
-                .matcher(Files.readString(Path.of("../../docs/other-containers.md")))
+                .matcher(Files.readString(Path.of("../../docs/operations/other-containers.md")))
                 .results()
                 .findFirst()
                 .orElseThrow()

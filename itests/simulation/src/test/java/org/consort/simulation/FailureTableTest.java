@@ -23,7 +23,7 @@ import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The tables in {@code docs/guarantees.md} and {@code docs/operations.md}: how many members may fail. */
+/** The tables in {@code docs/reference/guarantees.md} and {@code docs/operations/operations.md}: how many members may fail. */
 class FailureTableTest {
 
     private static final int SEEDS = Seeds.scaled(3);
@@ -48,7 +48,7 @@ class FailureTableTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5})
     void the_documented_number_of_members_may_fail_at_the_same_time(int members) throws IOException {
-        List<Integer> row = row("guarantees.md", members);
+        List<Integer> row = row("reference/guarantees.md", members);
 
         assertTolerates(row.get(0), members, Failure.REPORTED, RingRuns::whole);
         assertTolerates(row.get(1), members, Failure.SILENT, RingRuns::whole);
@@ -56,7 +56,7 @@ class FailureTableTest {
         assertTolerates(row.get(3), members, Failure.SILENT, QuorumRuns::whole);
         assertTolerates(row.get(4), members, Failure.REPORTED, QuorumRuns::kept);
         assertTolerates(row.get(4), members, Failure.SILENT, QuorumRuns::kept);
-        assertEquals(List.of(row.get(1), row.get(0), row.get(2), row.get(4)), row("operations.md", members));
+        assertEquals(List.of(row.get(1), row.get(0), row.get(2), row.get(4)), row("operations/operations.md", members));
     }
 
     @ParameterizedTest

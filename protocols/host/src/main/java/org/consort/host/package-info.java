@@ -5,7 +5,7 @@
  *
  * <p>Read {@link org.consort.host.ConsortNode} first: it is the entry point. {@link org.consort.host.HostedGroup} is
  * the group that users hold, and {@link org.consort.host.member.LocalMember} is one incarnation of its member.
- * {@code docs/host.md} describes the structure.
+ * {@code docs/internals/host.md} describes the structure.
  */
 @NullMarked
 package org.consort.host;

@@ -5,7 +5,7 @@ import org.consort.View;
 
 /**
  * Decides how many voters are enough. Any two quorums of one configuration share a living voter, provided that evidence
- * of death is true; see {@code docs/adr/0010-half-the-voters.md}.
+ * of death is true; see {@code docs/internals/adr/0010-half-the-voters.md}.
  */
 final class Quorum {
 
@@ -40,7 +40,7 @@ final class Quorum {
     /**
      * True if a leader and one other voter are a quorum. Then the other knows by itself what is committed: everything
      * that it has received, since the leader had that before. This does not hold with a log on disk, whose entries a
-     * leader sends before they are stable on its own disk. See {@code docs/adr/0036-follower-commit-in-small-groups.md}.
+     * leader sends before they are stable on its own disk. See {@code docs/internals/adr/0036-follower-commit-in-small-groups.md}.
      */
     boolean ofTwo(VoterConfiguration config, int leader, int other) {
         return !deadComeBack && of(config, new Two(leader, other));

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Orders blocks in the log of a leader. An entry is committed when a quorum of the voters holds it.
  *
- * <p>See {@code docs/protocols/quorum.md}.
+ * <p>See {@code docs/internals/quorum.md}.
  */
 final class QuorumProtocol implements Protocol {
 

@@ -11,7 +11,7 @@ import org.consort.VoterId;
 
 /**
  * Finds out who casts the votes of a durable group, whose configurations name disks. The binding is local, and never changes a quorum: whichever
- * incarnation answers for a disk, it counts once. See {@code docs/adr/0058-fixed-voters.md}.
+ * incarnation answers for a disk, it counts once. See {@code docs/internals/adr/0058-fixed-voters.md}.
  *
  * <p>In a running epoch, a vote is cast by the member on that disk, from the view that adds it until the view without it is committed. In a
  * recovered epoch, the members of the log are dead. Each process then acts under its disk's identity, with an ordinal that is only used here.

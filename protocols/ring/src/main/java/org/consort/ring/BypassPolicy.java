@@ -8,7 +8,7 @@ import org.consort.ring.Probe.Contact;
 
 /**
  * Decides which members the next ring bypasses: the fewest without which the others all hear each other, and those that have not caught up
- * yet. The decision affects only progress, except for {@link #permits}. See {@code docs/adr/0046-the-ring-bypasses-silent-members.md}.
+ * yet. The decision affects only progress, except for {@link #permits}. See {@code docs/internals/adr/0046-the-ring-bypasses-silent-members.md}.
  */
 final class BypassPolicy {
 

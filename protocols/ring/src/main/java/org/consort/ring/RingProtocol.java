@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * travel around the ring too, which shows when all members have a block.
  *
  * <p>The protocol is a sequence of {@link RingView}s, at least one for each view. A ring bypasses members that do
- * not answer. See {@code docs/protocols/ring.md}.
+ * not answer. See {@code docs/internals/ring.md}.
  */
 final class RingProtocol implements Protocol {
 

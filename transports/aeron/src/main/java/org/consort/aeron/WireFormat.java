@@ -2,7 +2,7 @@ package org.consort.aeron;
 
 import org.consort.links.handshake.HandshakeFraming;
 
-/** The constants of the wire format; all numbers are little-endian. See docs/transports/aeron.md. */
+/** The constants of the wire format; all numbers are little-endian. See docs/internals/aeron.md. */
 final class WireFormat {
 
     /** The magics "CSRN" and "CSRM", and wire version 1.0. */

@@ -2,7 +2,7 @@ package org.consort.tcp;
 
 import org.consort.links.handshake.HandshakeFraming;
 
-/** The constants of the wire format; all numbers are little-endian. See docs/transports/tcp.md. */
+/** The constants of the wire format; all numbers are little-endian. See docs/internals/tcp.md. */
 final class WireFormat {
 
     /** The magics "CSRT" and "CSRA", and wire version 1.0. */

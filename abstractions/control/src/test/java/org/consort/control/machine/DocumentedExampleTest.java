@@ -10,7 +10,7 @@ import java.util.List;
 import org.consort.control.Decision;
 import org.junit.jupiter.api.Test;
 
-/** Compiles and runs the example of docs/abstractions/control.md. */
+/** Compiles and runs the example of docs/guide/control.md. */
 class DocumentedExampleTest {
 
     @Test
@@ -38,11 +38,11 @@ class DocumentedExampleTest {
         String source =
                 Files.readString(module.resolve("src/test/java/org/consort/control/machine/RollingUpgrade.java"));
         String body = source.substring(source.indexOf("/** Keeps one version"));
-        String page = Files.readString(module.resolve("../../docs/abstractions/control.md"));
+        String page = Files.readString(module.resolve("../../docs/guide/control.md"));
 
         assertTrue(
                 page.contains("```java\n" + body + "```"),
-                "copy RollingUpgrade.java into docs/abstractions/control.md");
+                "copy RollingUpgrade.java into docs/guide/control.md");
         assertTrue(
                 body.lines().count() <= 60,
                 "an example fits a page: " + body.lines().count() + " lines");

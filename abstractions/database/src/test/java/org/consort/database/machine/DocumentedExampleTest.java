@@ -18,7 +18,7 @@ import org.consort.database.Transaction;
 import org.consort.database.WatchListener;
 import org.junit.jupiter.api.Test;
 
-/** Compiles and runs the example of docs/abstractions/database.md. */
+/** Compiles and runs the example of docs/guide/database.md. */
 class DocumentedExampleTest {
 
     @Test
@@ -70,9 +70,9 @@ class DocumentedExampleTest {
         Path module = Path.of("").toAbsolutePath();
         String source = Files.readString(module.resolve("src/test/java/org/consort/database/machine/SeatSale.java"));
         String body = source.substring(source.indexOf("/** Sells seats"));
-        String page = Files.readString(module.resolve("../../docs/abstractions/database.md"));
+        String page = Files.readString(module.resolve("../../docs/guide/database.md"));
 
-        assertTrue(page.contains("```java\n" + body + "```"), "copy SeatSale.java into docs/abstractions/database.md");
+        assertTrue(page.contains("```java\n" + body + "```"), "copy SeatSale.java into docs/guide/database.md");
         assertTrue(
                 body.lines().count() <= 60,
                 "an example fits a page: " + body.lines().count() + " lines");

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The picture in docs/abstractions/equilibrium.md shows what this code does. {@code -Dpicture.update=true} draws it again. */
+/** The picture in docs/guide/equilibrium.md shows what this code does. {@code -Dpicture.update=true} draws it again. */
 @Tag("full")
 class ConvergencePictureTest {
 
-    private static final Path PICTURE = Path.of("../../docs/abstractions/equilibrium.svg");
+    private static final Path PICTURE = Path.of("../../docs/guide/equilibrium.svg");
 
     @Test
     void the_picture_is_what_members_do() throws IOException {

@@ -14,7 +14,7 @@ import org.consort.Outcome;
 import org.consort.equilibrium.AgreementError;
 import org.junit.jupiter.api.Test;
 
-/** The example of docs/abstractions/equilibrium.md is the one that is compiled and run here. */
+/** The example of docs/guide/equilibrium.md is the one that is compiled and run here. */
 class DocumentedExampleTest {
 
     private static final int NODES = 3;
@@ -56,11 +56,11 @@ class DocumentedExampleTest {
         String source =
                 Files.readString(module.resolve("src/test/java/org/consort/equilibrium/machine/StreamReaders.java"));
         String body = source.substring(source.indexOf("/** Several nodes"));
-        String page = Files.readString(module.resolve("../../docs/abstractions/equilibrium.md"));
+        String page = Files.readString(module.resolve("../../docs/guide/equilibrium.md"));
 
         assertTrue(
                 page.contains("```java\n" + body + "```"),
-                "copy StreamReaders.java into docs/abstractions/equilibrium.md");
+                "copy StreamReaders.java into docs/guide/equilibrium.md");
         assertTrue(
                 body.lines().count() <= 60,
                 "an example fits a page: " + body.lines().count() + " lines");

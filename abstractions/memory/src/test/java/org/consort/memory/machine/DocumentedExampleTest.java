@@ -14,7 +14,7 @@ import org.consort.memory.MemoryEvent;
 import org.consort.memory.RegionListener;
 import org.junit.jupiter.api.Test;
 
-/** Compiles and runs the example of docs/abstractions/memory.md. */
+/** Compiles and runs the example of docs/guide/memory.md. */
 class DocumentedExampleTest {
 
     private static final int CELLS = 100;
@@ -75,9 +75,9 @@ class DocumentedExampleTest {
         Path module = Path.of("").toAbsolutePath();
         String source = Files.readString(module.resolve("src/test/java/org/consort/memory/machine/HeatedRod.java"));
         String body = source.substring(source.indexOf("/** Heat spreads"));
-        String page = Files.readString(module.resolve("../../docs/abstractions/memory.md"));
+        String page = Files.readString(module.resolve("../../docs/guide/memory.md"));
 
-        assertTrue(page.contains("```java\n" + body + "```"), "copy HeatedRod.java into docs/abstractions/memory.md");
+        assertTrue(page.contains("```java\n" + body + "```"), "copy HeatedRod.java into docs/guide/memory.md");
         assertTrue(
                 body.lines().count() <= 60,
                 "an example fits a page: " + body.lines().count() + " lines");

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
-/** The example of docs/abstractions/services.md is the one that is compiled and run here. */
+/** The example of docs/guide/services.md is the one that is compiled and run here. */
 class DocumentedExampleTest {
 
     @Test
@@ -42,9 +42,9 @@ class DocumentedExampleTest {
         Path module = Path.of("").toAbsolutePath();
         String source = Files.readString(module.resolve("src/test/java/org/consort/services/machine/Bookings.java"));
         String body = source.substring(source.indexOf("/** What callers see"));
-        String page = Files.readString(module.resolve("../../docs/abstractions/services.md"));
+        String page = Files.readString(module.resolve("../../docs/guide/services.md"));
 
-        assertTrue(page.contains("```java\n" + body + "```"), "copy Bookings.java into docs/abstractions/services.md");
+        assertTrue(page.contains("```java\n" + body + "```"), "copy Bookings.java into docs/guide/services.md");
         assertTrue(
                 body.lines().count() <= 60,
                 "an example fits a page: " + body.lines().count() + " lines");

@@ -127,7 +127,7 @@ public final class ArchiveReader implements FeatureReader {
             byte[] json = files.get(DOCUMENT);
             if (json == null && files.containsKey(JarFile.MANIFEST_NAME)) {
                 throw new IOException(
-                        "the file is a jar, not a feature: write a JSON document that lists it (docs/features.md)");
+                        "the file is a jar, not a feature: write a JSON document that lists it (docs/guide/features.md)");
             } else if (json == null) {
                 throw new IOException(
                         "the ZIP file has no " + DOCUMENT + ": put the document at its top level, under that name");

@@ -42,7 +42,7 @@ import org.consort.launcher.client.CommandLine;
 import org.consort.launcher.client.ContainerProcess;
 import org.consort.launcher.client.EtcFolder;
 
-/** Implements {@code consort backup}, {@code restore} and {@code log}. See {@code docs/backup.md}. */
+/** Implements {@code consort backup}, {@code restore} and {@code log}. See {@code docs/operations/backup.md}. */
 public final class BackupCommands {
     private static final int WRONG = 2;
     private static final int ROWS_AT_ONCE = 1024;

@@ -28,7 +28,7 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
 class MonitoringFilesTest {
 
     private static final Path SHIPPED = Path.of("../../src/main/deployment/monitoring");
-    private static final Path MANUAL = Path.of("../../../docs/operations.md");
+    private static final Path MANUAL = Path.of("../../../docs/operations/operations.md");
     private static final Pattern METRIC = Pattern.compile("\\b(?:consort|jvm|process)_[a-z_]+\\b");
 
     /** {@link MetricCatalogueTest} checks that a scrape has these metrics. */
@@ -87,7 +87,7 @@ class MonitoringFilesTest {
         assertKnown(listed);
         Set<String> left = new TreeSet<>(known());
         left.removeAll(listed);
-        assertEquals(Set.of(), left, "not in docs/operations.md");
+        assertEquals(Set.of(), left, "not in docs/operations/operations.md");
     }
 
     private static List<Map<?, ?>> alerts() throws IOException {

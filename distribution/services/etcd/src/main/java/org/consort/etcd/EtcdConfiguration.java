@@ -6,7 +6,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 /** The main settings of the front end, for the console. */
 @ObjectClassDefinition(
         name = "Consort etcd front end",
-        description = "Serves a table to clients of etcd's v3 API. See docs/etcd.md.")
+        description = "Serves a table to clients of etcd's v3 API. See docs/reference/etcd.md.")
 @interface EtcdConfiguration {
 
     @AttributeDefinition(description = "Name of the group whose database has the keys")

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <p>Requests are linearizable unless the client asks otherwise. They are as durable as the group's stack, and the server logs a warning if
- * that is less than etcd guarantees. docs/etcd.md lists the settings, and the differences from etcd. Thread-safe.
+ * that is less than etcd guarantees. docs/reference/etcd.md lists the settings, and the differences from etcd. Thread-safe.
  */
 public final class EtcdServer implements AutoCloseable {
 
@@ -202,13 +202,13 @@ public final class EtcdServer implements AutoCloseable {
         cluster.announce(url);
         String warning = store.isStackChosen() ? weakness(group) : "";
         if (!warning.isEmpty() && !warning.equals(lastWarning)) {
-            LOG.warn("group={} guarantees less than etcd clients expect: {}; see docs/etcd.md", group.name(), warning);
+            LOG.warn("group={} guarantees less than etcd clients expect: {}; see docs/reference/etcd.md", group.name(), warning);
         }
         lastWarning = warning;
         secondsWithoutMajority = store.awaitsFirstMajority() ? secondsWithoutMajority + 1 : 0;
         if (secondsWithoutMajority % 60 == 10) {
             LOG.warn(
-                    "group={} has no etcd keys yet, and serves no etcd clients until a majority of {} has joined: start the other nodes, and check the seeds. If these names are wrong, see \"Policies\" in docs/configuration.md",
+                    "group={} has no etcd keys yet, and serves no etcd clients until a majority of {} has joined: start the other nodes, and check the seeds. If these names are wrong, see \"Policies\" in docs/reference/configuration.md",
                     group.name(),
                     group.view().quorumOf());
         }

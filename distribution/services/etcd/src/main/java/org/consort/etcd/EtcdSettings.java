@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.consort.spi.Settings;
 
 /**
- * The settings of a server; see docs/etcd.md.
+ * The settings of a server; see docs/reference/etcd.md.
  *
  * @param advertise the URL for other clients; empty to derive it from the address
  * @param credentials the file of Consort's tokens

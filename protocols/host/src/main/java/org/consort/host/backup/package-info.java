@@ -1,7 +1,7 @@
 /**
  * Takes backups, founds a group from one, and reads logs without a running node.
  *
- * <p>Read {@link org.consort.host.backup.SavedState} first. See {@code docs/backup.md}.
+ * <p>Read {@link org.consort.host.backup.SavedState} first. See {@code docs/operations/backup.md}.
  */
 @NullMarked
 package org.consort.host.backup;

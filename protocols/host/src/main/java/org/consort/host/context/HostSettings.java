@@ -17,7 +17,7 @@ import org.consort.spi.MemoryShare;
 import org.consort.spi.Settings;
 
 /**
- * The host's own settings of one group, checked. {@code docs/configuration.md} explains each.
+ * The host's own settings of one group, checked. {@code docs/reference/configuration.md} explains each.
  *
  * @param timing times, in nanoseconds
  * @param bounds sizes, in bytes
@@ -196,7 +196,7 @@ public record HostSettings(
         }
         return "this node is configured with " + describe(policy, staticMembers) + ", but the group was founded with "
                 + describe(view.policy(), view.quorumOf())
-                + ", and that can't be changed. Configure this node like the group, or see \"Policies\" in docs/configuration.md";
+                + ", and that can't be changed. Configure this node like the group, or see \"Policies\" in docs/reference/configuration.md";
     }
 
     private static String describe(View.Policy policy, List<String> names) {

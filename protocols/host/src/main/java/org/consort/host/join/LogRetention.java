@@ -24,7 +24,7 @@ import org.consort.spi.protocol.Block;
 
 /**
  * Decides how much of the {@link RecentLog} this member keeps, and which joiners may continue from it. It keeps the entries that another
- * member, or one that was removed recently, is not known to have applied. See {@code docs/adr/0047-incremental-rejoin.md}. Group's thread.
+ * member, or one that was removed recently, is not known to have applied. See {@code docs/internals/adr/0047-incremental-rejoin.md}. Group's thread.
  */
 public final class LogRetention implements MembershipListener {
 

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Continues the group with the state that this node has retained: if no node is in the group and none has retained more, or if an operator
- * forces it. See {@code docs/adr/0041-retained-state.md}. Group's thread.
+ * forces it. See {@code docs/internals/adr/0041-retained-state.md}. Group's thread.
  */
 final class RetainedStateRestart {
 

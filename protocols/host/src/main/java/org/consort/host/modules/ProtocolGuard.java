@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The boundary between one member and the code of its protocols. Every call in either direction crosses it. So it can tell which protocol has
- * thrown an exception or hangs, and can keep a hung thread from ever returning to the host. See {@code docs/adr/0062-faulty-protocols.md}.
+ * thrown an exception or hangs, and can keep a hung thread from ever returning to the host. See {@code docs/internals/adr/0062-faulty-protocols.md}.
  *
  * <p>Group's thread, except for the methods that are marked for the watchdog.
  */

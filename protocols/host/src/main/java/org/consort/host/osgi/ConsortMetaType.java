@@ -122,7 +122,7 @@ public final class ConsortMetaType implements MetaTypeProvider {
                                 "security",
                                 "Security",
                                 "How the group's links are protected. All levels except 'None' need a secret"
-                                        + " on every member: see docs/security-levels.md",
+                                        + " on every member: see docs/operations/security-levels.md",
                                 choices("security", "none", Stream.of("authenticated", "encrypted"))),
                         AttributeForm.choice(
                                 "policy",

@@ -14,7 +14,7 @@ import org.consort.host.wire.StateCopy.Side;
 
 /**
  * Decides whether a node founds its group, waits, continues with its own copy of the state, or gives that copy up. The functions are pure:
- * their callers collect the copies, and carry out the decision. See {@code docs/host/recovery-policy.md}.
+ * their callers collect the copies, and carry out the decision. See {@code docs/internals/recovery-policy.md}.
  */
 public final class RecoveryPolicy {
 

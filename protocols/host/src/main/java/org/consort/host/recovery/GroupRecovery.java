@@ -66,7 +66,7 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * <p>The search for a running group continues at the same time, and whichever succeeds first counts. See {@code
- * docs/adr/0012-recovering-a-group.md}. Group's thread.
+ * docs/internals/adr/0012-recovering-a-group.md}. Group's thread.
  */
 public final class GroupRecovery implements RecoveringEpoch.Owner {
 
@@ -115,7 +115,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
 
     /** The log that this node has given up in order to join. */
     private Optional<LogExtent> ignoredLog = Optional.empty();
-    /** The log's own stack, if the log ends with a change to a stack in memory. See {@code docs/adr/0055-leaving-durable-storage.md}. */
+    /** The log's own stack, if the log ends with a change to a stack in memory. See {@code docs/internals/adr/0055-leaving-durable-storage.md}. */
     private Optional<ProtocolStack> durableStack = Optional.empty();
 
     private long waitsSinceNanos = Long.MAX_VALUE;

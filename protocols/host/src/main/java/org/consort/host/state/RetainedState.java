@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The state that this node had as a member, from when it starts to rejoin until it is a member. If no node is left that
- * is in the group, the one that has retained most continues with it. See {@code docs/adr/0041-retained-state.md}.
+ * is in the group, the one that has retained most continues with it. See {@code docs/internals/adr/0041-retained-state.md}.
  * It is also the state from which the node continues if a member sends it the entries that it has missed ({@code
- * docs/adr/0047-incremental-rejoin.md}). A node with a log on disk keeps a copy only for that purpose.
+ * docs/internals/adr/0047-incremental-rejoin.md}). A node with a log on disk keeps a copy only for that purpose.
  *
  * <p>Group's thread; the state itself is written and read on the transfer executor.
  */

@@ -25,6 +25,6 @@ public final class CorruptLogException extends IOException {
                 + " entries. If other members have intact logs: start them, wait until their group is active,"
                 + " and only then move this directory away; the node joins them and gets their state, and"
                 + " 'consort voters replace NODE' gives it its vote back. If not,"
-                + " restore the group from a backup; see docs/backup.md");
+                + " restore the group from a backup; see docs/operations/backup.md");
     }
 }

@@ -190,7 +190,7 @@ final class FileChecks {
                                 "other machines can't reach this node: it listens on " + port.host() + ", but group '"
                                         + group.name() + "' has seeds on other machines: " + String.join(", ", far),
                                 "set 'bind' in etc/" + port.file()
-                                        + ".cfg to an address of this machine that they can reach, and protect the group (docs/security-levels.md)"));
+                                        + ".cfg to an address of this machine that they can reach, and protect the group (docs/operations/security-levels.md)"));
             }
         }
     }

@@ -211,6 +211,6 @@ final class NetworkChecks {
                                 : "it protects group '" + group.name()
                                         + "' or requires a certificate, and this node has no 'security' setting"),
                 "use the same 'security' and secrets in etc/" + group.file()
-                        + ".cfg as the other members: see docs/security-levels.md"));
+                        + ".cfg as the other members: see docs/operations/security-levels.md"));
     }
 }

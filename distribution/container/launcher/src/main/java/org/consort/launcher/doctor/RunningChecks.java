@@ -17,7 +17,7 @@ final class RunningChecks {
             List.of("wire version", "run the same version on both nodes: put the newer bundles into deploy/"),
             List.of(
                     "another security level",
-                    "use the same secret and security level on all members: see docs/security-levels.md"),
+                    "use the same secret and security level on all members: see docs/operations/security-levels.md"),
             List.of(
                     "not the first seed",
                     "start the node whose address is the first seed, or change the first seed on all nodes"),
@@ -32,7 +32,7 @@ final class RunningChecks {
                     "can't be written",
                     "give the container's user write access to etc/, or free some disk space. If the files come from elsewhere,"
                             + " such as a config map, change them there"),
-            List.of("is not used by any component", "rename the file; docs/operations.md lists the names"));
+            List.of("is not used by any component", "rename the file; docs/operations/operations.md lists the names"));
 
     private static final String OTHER = "see log/consort.log for details";
 

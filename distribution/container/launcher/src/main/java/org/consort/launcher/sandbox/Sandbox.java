@@ -39,7 +39,7 @@ public final class Sandbox {
             usage: consort etcd [start] [--ports 2379,22379,32379] [--transport tcp|aeron] [--folder DIR] [--wait SECONDS]
                    consort etcd status|stop [--folder DIR]
             Starts nodes on this machine that serve etcd clients, one for each port, and leaves them running. Each has its own
-            home in ./etcd, with its keys on disk. Run the command again to restart nodes that have stopped. See docs/etcd.md.
+            home in ./etcd, with its keys on disk. Run the command again to restart nodes that have stopped. See docs/reference/etcd.md.
             """;
 
     private final boolean servesEtcd;

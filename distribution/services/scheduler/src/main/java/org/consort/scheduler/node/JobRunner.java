@@ -251,7 +251,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
             // 'status' finds this message in the log by its text.
             LOG.error(
                     "scheduler={} runs no jobs here: the group's security level is 'none',"
-                            + " so any user of this machine could run commands on this node. Protect the group (docs/security-levels.md),"
+                            + " so any user of this machine could run commands on this node. Protect the group (docs/operations/security-levels.md),"
                             + " or set 'unprotected = true' in the scheduler's configuration",
                     group.name());
         }

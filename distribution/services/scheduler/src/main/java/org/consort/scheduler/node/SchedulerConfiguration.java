@@ -6,7 +6,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 /** The configuration of a group's scheduler at this node, for the console. */
 @ObjectClassDefinition(
         name = "Consort job scheduler",
-        description = "Runs commands that any member of a group submits. See docs/scheduler.md.")
+        description = "Runs commands that any member of a group submits. See docs/guide/scheduler.md.")
 @interface SchedulerConfiguration {
 
     @AttributeDefinition(description = "Name of the group whose jobs this scheduler runs")
