@@ -1,5 +1,6 @@
 package org.consort.host.models;
 
+import org.consort.host.log.ModelStandIn;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

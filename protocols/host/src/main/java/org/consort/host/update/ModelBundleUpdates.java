@@ -19,7 +19,7 @@ import org.consort.host.log.StateMachineLookup;
 import org.consort.host.models.MemberModels;
 import org.consort.host.models.ModelContext;
 import org.consort.host.models.ModelSlot;
-import org.consort.host.models.ModelStandIn;
+import org.consort.host.log.ModelStandIn;
 import org.consort.host.state.GroupState;
 import org.consort.host.submission.SubmissionQueue;
 import org.consort.host.transfer.Spool;

@@ -1,11 +1,9 @@
-package org.consort.host.models;
+package org.consort.host.log;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.consort.View;
-import org.consort.host.log.LogEntry;
-import org.consort.host.log.ModelVersion;
 import org.consort.host.runtime.InvariantViolation;
 import org.consort.spi.model.Entry;
 import org.consort.spi.model.Snapshot;
