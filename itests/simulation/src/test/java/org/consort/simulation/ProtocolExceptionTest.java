@@ -1,5 +1,6 @@
 package org.consort.simulation;
 
+import java.util.stream.LongStream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -87,6 +88,15 @@ class ProtocolExceptionTest {
     }
 
     @Test
+    void a_member_that_outlives_the_others_keeps_its_state_until_its_log_is_read() {
+        for (long seed : LongStream.concat(LongStream.of(2), LongStream.of(seeds())).toArray()) {
+            Run run = new Run(seed, "[bc]", "frame", 300);
+            run.everywhere = "recovered";
+            run.run("quorum", force("a", 14_000, Force.EVEN_IF_ORDERING));
+        }
+    }
+
+    @Test
     void a_corrected_bundle_recovers_the_log() {
         for (long seed : seeds()) {
             Run run = new Run(seed, ALL_NODES, ".*", 3_000);
@@ -125,7 +135,8 @@ class ProtocolExceptionTest {
         private final String nodes;
         private final String methods;
         private final Map<String, Process> processes = new HashMap<>();
-        private long callsLeft;
+        private String everywhere = "";
+private long callsLeft;
         private long correctedMillis = 1_000_000;
         private boolean isCorrected;
         private boolean wasBlockedAfterForce;
@@ -158,7 +169,7 @@ class ProtocolExceptionTest {
         }
 
         private void call(String node, String method) {
-            if (!isCorrected && node.matches(nodes) && method.matches(methods) && --callsLeft < 0) {
+            if (!isCorrected && (node.matches(nodes) && method.matches(methods) || method.equals(everywhere)) && --callsLeft < 0) {
                 throw new IllegalStateException("planted");
             }
         }

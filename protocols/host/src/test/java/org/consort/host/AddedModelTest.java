@@ -38,7 +38,7 @@ class AddedModelTest {
         }
     }
 
-    private static final Factory LATE = new Factory("late", Object.class, HistoryModel.NodeModel::new);
+    static final ModelFactory LATE = new Factory("late", Object.class, HistoryModel.NodeModel::new);
 
     private final TestCluster cluster = new TestCluster("a", "b");
 

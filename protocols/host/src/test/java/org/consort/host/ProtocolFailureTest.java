@@ -1,5 +1,6 @@
 package org.consort.host;
 
+import org.consort.spi.model.ModelFactory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -112,6 +113,52 @@ class ProtocolFailureTest {
         cluster.start("b");
         cluster.start("c");
         assertContinuesWith("sequencer", "before");
+    }
+
+    /** After 10.5 s, the members are about to leave because of the model. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10_500})
+    void the_state_survives_while_a_model_is_being_updated(int awayMillis) {
+        cluster.startAll("a", "b", "c");
+        var changed = cluster.group("a").changeStack(FAULTY);
+        cluster.network.await("the change", changed::isDone);
+        for (String name : List.of("a", "b", "c")) {
+            cluster.submit("c", "before " + name);
+            assertTrue(cluster.replaced(ConsortNode.moduleRemoving(cluster.group(name), cluster.modules.get(name).models.remove(0))));
+        }
+        boolean[] isLeaving = {false};
+        fails = (node, method) -> isLeaving[0] |= node.equals("c") && method.equals("leave");
+        cluster.network.run(awayMillis);
+        fails = (node, method) -> true;
+        List.of("a", "b", "c").forEach(this::awaitFailure);
+
+        cluster.groups.forEach((name, group) -> {
+            ModelFactory next = new HistoryModel.Factory();
+            cluster.modules.get(name).models.add(next);
+            cluster.replaced(ConsortNode.moduleAdded(group, next));
+        });
+
+        assertContinuesWith("sequencer", "before a", "before b", "before c");
+    }
+
+    @Test
+    void the_state_survives_while_an_added_model_has_not_started() {
+        cluster.startAll("a");
+        cluster.submit("a", "before");
+        Group a = cluster.group("a");
+        cluster.replaced(ConsortNode.moduleAdded(a, AddedModelTest.LATE));
+        ((HistoryModel.NodeModel) a.get(Object.class)).now().misreadsIn = "viewChanged";
+        cluster.network.await("the raise", a.raiseVersionLevels()::isDone);
+        cluster.network.await("the warning", () -> a.stateDetail().contains("'late' has not started"));
+        fails = (node, method) -> method.equals("start");
+        var unused = a.changeStack(FAULTY);
+        cluster.network.await("advice", () -> a.stateDetail().contains("PROTOCOL --force"));
+        assertTrue(force(SOUND).toString().contains("'late'"));
+
+        cluster.replaced(ConsortNode.moduleAdded(a, AddedModelTest.LATE));
+
+        assertInstanceOf(Outcome.Done.class, force(SOUND));
+        assertEquals(List.of("before"), cluster.history("a").entries);
     }
 
     @Test

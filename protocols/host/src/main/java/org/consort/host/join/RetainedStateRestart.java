@@ -139,7 +139,7 @@ final class RetainedStateRestart {
             redirect.to(transport, "the retained state belongs to a group on transport '" + transport + "'");
             return;
         }
-        Optional<String> refusal = state.adopt(head)
+        Optional<String> refusal = state.adoptRetained(head)
                 .or(state::otherTransport)
                 .or(() -> replacement().flatMap(this::replaceProtocol));
         if (refusal.isPresent()) {

@@ -1,5 +1,6 @@
 package org.consort.host.log;
 
+import java.util.Optional;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,7 +41,11 @@ public final class LocalSnapshot {
     /** Transfer executor. */
     private final Map<String, Spool> spools = new HashMap<>();
 
-    private volatile boolean isConsumed;
+    /** The models whose bundles were missing. Their spools lack what these have buffered. Guarded by this object. */
+    private final Map<String, ModelStandIn> standIns = new LinkedHashMap<>();
+
+    private long memoryBytesEach;
+private volatile boolean isConsumed;
 
     /**
      * Creates a snapshot without models; {@link #take} has to follow.
@@ -62,15 +67,44 @@ public final class LocalSnapshot {
     /** Takes the models' states as they are now. Group's thread. */
     public synchronized void take(StateMachineLookup models) {
         List<StateMachineLookup.Model> enabled = models.enabled(VersionLevels.of(head));
-        enabled.forEach(model -> names.add(model.name()));
+        memoryBytesEach = MEMORY_BYTES / Math.max(1, enabled.size());
         for (StateMachineLookup.Model model : enabled) {
-            Snapshot snapshot = model.snapshot();
-            if (model.machine().supportsHandover()) {
-                live.put(model.name(), snapshot);
+            if (model.machine() instanceof ModelStandIn standIn) {
+                standIns.put(model.name(), standIn);
+                standIn.saved().ifPresent(saved -> add(model, saved));
             } else {
-                spool(model.name(), snapshot);
+                add(model, model.snapshot());
             }
         }
+    }
+
+    private void add(StateMachineLookup.Model model, Snapshot snapshot) {
+        names.add(model.name());
+        if (model.machine().supportsHandover()) {
+            live.put(model.name(), snapshot);
+        } else {
+            spool(model.name(), snapshot);
+        }
+    }
+
+    /** Completes {@link #restore} for the models whose bundles were missing. Returns the reason if that fails. Group's thread. */
+    public synchronized Optional<String> replayBuffered(StateMachineLookup models) {
+        for (StateMachineLookup.Model model : models.all()) {
+            ModelStandIn standIn = standIns.get(model.name());
+            try {
+                if (standIn != null) {
+                    standIn.replay(model.machine(), model.version());
+                }
+            } catch (RuntimeException | LinkageError e) {
+                return Optional.of("model '" + model.name() + "' threw " + e + ": install a working version");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The models of which {@link #writeTo} has only the state from before their bundles went missing. */
+    public synchronized List<String> outdatedModels() {
+        return List.copyOf(standIns.keySet());
     }
 
     public GroupSnapshot.Head head() {
@@ -85,7 +119,7 @@ public final class LocalSnapshot {
 
     private void spool(String name, Snapshot snapshot) {
         transfer.execute(() -> {
-            Spool into = new Spool(directory, MEMORY_BYTES / names.size());
+            Spool into = new Spool(directory, memoryBytesEach);
             try (snapshot) {
                 snapshot.writeTo(into.output());
                 spools.put(name, into);

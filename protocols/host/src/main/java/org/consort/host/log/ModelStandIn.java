@@ -1,5 +1,7 @@
 package org.consort.host.log;
 
+import java.io.IOException;
+import java.util.Optional;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,14 +26,19 @@ public final class ModelStandIn implements StateMachine {
         void to(StateMachine machine, ModelVersion version);
     }
 
-    private final Runnable overflow;
+    private final Optional<Snapshot> saved;
+private final Runnable overflow;
     private final List<Event> events = new ArrayList<>();
     private long bytes;
     private boolean full;
     private int replayedLevel;
 
-    /** @param overflow called once, if more arrives than can be buffered: then the next machine can't catch up any more */
-    public ModelStandIn(Runnable overflow) {
+    /**
+     * @param saved the state before the first event; empty if the model has not started
+     * @param overflow called once, if more arrives than can be buffered: then the next machine can't catch up any more
+     */
+    public ModelStandIn(Optional<Snapshot> saved, Runnable overflow) {
+        this.saved = saved;
         this.overflow = overflow;
     }
 
@@ -88,8 +95,20 @@ public final class ModelStandIn implements StateMachine {
     /** Passes everything that was buffered to the machine, in order. */
     public void replay(StateMachine machine, ModelVersion version) {
         events.forEach(event -> event.to(machine, version));
-        events.clear();
-        bytes = 0;
+        }
+
+    /** The state to which {@link #replay} applies. Writing it fails if events were lost. */
+    Optional<Snapshot> saved() {
+        return full
+                ? Optional.of(out -> {
+                    throw new IOException("too many entries arrived for a model while it was missing");
+                })
+                : saved;
+    }
+
+    @Override
+    public boolean isComplete() {
+        return false;
     }
 
     /** True if something could not be buffered. */

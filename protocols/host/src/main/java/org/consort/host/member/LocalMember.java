@@ -594,8 +594,8 @@ public final class LocalMember {
             state.retained().retainAgain(state);
         }
         if (context.phase() == Phase.MEMBER
-                && !context.isEjected()
-                && (end == End.RENEWED || end == End.EXCLUDED || end == End.PROTOCOL_FAILED)) {
+                && (!context.isEjected() || end == End.PROTOCOL_FAILED && !context.distrusted().get())
+&& (end == End.RENEWED || end == End.EXCLUDED || end == End.PROTOCOL_FAILED)) {
             state.retained().retainAsFallback(state, protocolFailure.isPresent());
         }
         if (end == End.DIVERGED || end == End.EJECTED) {

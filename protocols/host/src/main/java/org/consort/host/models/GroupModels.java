@@ -135,7 +135,7 @@ public final class GroupModels {
             StateMachineContext context = contexts.apply(slot.number(), slot.target());
             slot.model()
                     .map(model -> model.machine(context))
-                    .or(() -> slot.isEnabled() ? Optional.of(new ModelStandIn(() -> {})) : Optional.empty())
+                    .or(() -> slot.isEnabled() ? Optional.of(new ModelStandIn(Optional.empty(), () -> {})) : Optional.empty())
                     .ifPresent(machine -> machines.add(slot.with(machine)));
         }
         return new StateMachineLookup(machines);

@@ -200,15 +200,15 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
                         ? state.retained().restore(machines)
                         : SnapshotFile.read(
                                 storage.disk(), files.snapshotFile(), in -> GroupSnapshot.restore(in, machines)),
-                head -> restored(files, head),
+                head -> restored(files, head, usesSpare),
                 e -> context.finish(End.FAILED, "the state in this node's log can't be restored: " + e));
     }
 
     // ---- 3. resume the protocol
 
-    private void restored(EpochLogFiles files, GroupSnapshot.Head head) {
+    private void restored(EpochLogFiles files, GroupSnapshot.Head head, boolean isSpare) {
         step = Step.SEEKING;
-        Optional<String> missing = state.adopt(head);
+        Optional<String> missing = isSpare ? state.adoptRetained(head) : state.adopt(head);
         if (missing.isPresent()) {
             context.finish(
                     End.FAILED,

@@ -368,6 +368,11 @@ public final class GroupState implements GroupSnapshot.Source {
         return Optional.empty();
     }
 
+    /** Like {@link #adopt}, for machines that were restored from the retained state. */
+    public Optional<String> adoptRetained(GroupSnapshot.Head head) {
+        return machines().check(VersionLevels.of(head)).or(() -> retained.replayBuffered(machines())).or(() -> adopt(head));
+    }
+
     /** Applies a block that was ordered before this node became a member. Returns the reason if this node can't follow from there. */
     public Optional<String> replay(Block block) {
         applier.deliver(block, lastIndex() + 1, adoptedEpoch);

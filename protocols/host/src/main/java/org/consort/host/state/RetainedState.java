@@ -51,7 +51,7 @@ public final class RetainedState {
     /** Whether the present state machines have continued from the copy, and so have newer state. */
     private boolean isResumed;
 
-    /** Whether the copy is of a durable group whose protocol has failed, and may be unable to read the log. */
+    /** Whether the copy is of a durable group whose protocol may be unable to read the log. */
     private volatile boolean isSpare;
 
     public RetainedState(GroupContext host) {
@@ -99,7 +99,7 @@ public final class RetainedState {
      * @param nextLine of the group that the node joins next, if all goes well. If that is another one than now, the member itself saves what only it has
      */
     public void retain(GroupState of, long nextLine) {
-        if (of.findView().isEmpty() || of.missingModel().isPresent()) {
+        if (of.findView().isEmpty() ) {
             return;
         }
         if (!of.isDurable()) {
@@ -114,16 +114,19 @@ public final class RetainedState {
      * Retains the state of a member that ends without yielding to another one, in case no other node has all its entries. The member may end
      * in the middle of a stack change, so this node rejoins with a full transfer.
      *
-     * @param hasProtocolFailed then a durable group's state is retained too: it may not be on disk yet
+     * @param hasProtocolFailed then a durable group's state may not be on disk yet
      */
     public void retainAsFallback(GroupState of, boolean hasProtocolFailed) {
-        if (index != 0
-                || of.isDurable() && !hasProtocolFailed
-                || of.missingModel().isPresent()) {
+        boolean isOnDisk = of.isDurable() && !hasProtocolFailed;
+        // A blocked member depends on its log next, which the protocol may fail to read. One that yields has a copy.
+        if (index != 0 || isOnDisk && (of.stalled().isEmpty() || copy != null)) {
             return;
         }
         try {
             remember(of, of.view().line());
+            if (isOnDisk) {
+                preferLog();
+            }
             take(of);
             isSpare = of.isDurable();
             requireFullTransfer();
@@ -184,11 +187,15 @@ public final class RetainedState {
         if (!isSpare || spare == null) {
             return false;
         }
-        index = 0;
-        others = Set.of();
+        preferLog();
         return line == snapshot.view().line()
                 && epoch == snapshot.epoch()
                 && spare.head().lastIndex() > snapshot.lastIndex();
+    }
+
+    private void preferLog() {
+        index = 0;
+        others = Set.of();
     }
 
     // ---- continuing from the copy
@@ -283,6 +290,12 @@ public final class RetainedState {
         return from.restore(models);
     }
 
+    /** Completes {@link #restore}; see {@link LocalSnapshot#replayBuffered}. */
+    public Optional<String> replayBuffered(StateMachineLookup models) {
+        LocalSnapshot from = copy;
+        return from == null ? Optional.of("the retained state is gone") : from.replayBuffered(models);
+    }
+
     /**
      * This node is a member again.
      *
@@ -346,6 +359,9 @@ public final class RetainedState {
         try {
             from.writeTo(to);
             host.status().diverged(to, entries);
+            if (!from.outdatedModels().isEmpty()) {
+                LOG.error("CONSORT-H205 group={} {} lacks the last entries of the models {}, whose bundles were missing", host.asked().name(), to, from.outdatedModels());
+            }
         } catch (IOException e) {
             LOG.error(
                     "CONSORT-H205 group={} the state that this node had retained can't be saved in {}",

@@ -1,5 +1,6 @@
 package org.consort.host.update;
 
+import java.io.OutputStream;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -51,6 +52,9 @@ public final class ModelBundleUpdates {
         boolean hurried;
         long index;
 
+        /** Transfer executor. */
+        boolean isSaved;
+
         @Nullable
         StateMachine old;
 
@@ -60,6 +64,13 @@ public final class ModelBundleUpdates {
         Update(ModelSlot slot, CompletableFuture<Boolean> gone) {
             this.slot = slot;
             this.gone = gone;
+        }
+
+        void copyStateTo(OutputStream out) throws IOException {
+            if (!isSaved) {
+                throw new IOException("the state of model '" + slot.name() + "' was not saved");
+            }
+            state.open().transferTo(out);
         }
 
         Outcome.NotExecuted<?> refusal() {
@@ -139,7 +150,7 @@ public final class ModelBundleUpdates {
 
     private void postpone(ModelSlot slot) {
         String why = "too many entries arrived for model '" + slot.name() + "', which has not started";
-        postponed.put(slot.name(), new ModelStandIn(() -> context.execute(() -> context.eject(context.self(), why))));
+        postponed.put(slot.name(), new ModelStandIn(Optional.empty(), () -> context.execute(() -> context.eject(context.self(), why))));
         discard(slot);
         context.execute(context::statusChanged);
     }
@@ -300,7 +311,7 @@ public final class ModelBundleUpdates {
 
     private void save(Update update, StateMachine machine) {
         Snapshot snapshot = machine.snapshot();
-        ModelStandIn standIn = new ModelStandIn(
+        ModelStandIn standIn = new ModelStandIn(Optional.of(update::copyStateTo), 
                 () -> context.execute(() -> eject(update, "too many entries arrived for it in the meantime")));
         update.old = machine;
         standIn.levelChanged(state.levels().level(update.slot.name()));
@@ -323,6 +334,7 @@ public final class ModelBundleUpdates {
     private static Optional<String> write(Snapshot snapshot, Update update) {
         try (snapshot) {
             snapshot.writeTo(update.state.output());
+update.isSaved = true;
             return Optional.empty();
         } catch (IOException | RuntimeException | Error e) {
             LOG.error("CONSORT-H603 model={} its state can't be saved", update.slot.name(), e);
