@@ -1,4 +1,4 @@
-# Alerts for Prometheus: add this file to 'rule_files'. docs/operations/operations.md explains each alert and its remedy.
+# Alerts for Prometheus: add this file to 'rule_files'. docs/operations/monitoring.md explains each alert and its remedy.
 groups:
   - name: consort
     rules:

@@ -1,5 +1,5 @@
 /**
- * Code that all models share. It is not a supported API (ADR 43).
+ * Code that all models share. It is not a supported API (ADR 59).
  *
  * <p>Read {@link org.consort.models.ModelStateMachine} first.
  */

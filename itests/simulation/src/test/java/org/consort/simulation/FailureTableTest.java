@@ -23,7 +23,7 @@ import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The tables in {@code docs/reference/guarantees.md} and {@code docs/operations/operations.md}: how many members may fail. */
+/** The table in {@code docs/reference/guarantees.md}: how many members may fail. */
 class FailureTableTest {
 
     private static final int SEEDS = Seeds.scaled(3);
@@ -48,7 +48,7 @@ class FailureTableTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5})
     void the_documented_number_of_members_may_fail_at_the_same_time(int members) throws IOException {
-        List<Integer> row = row("reference/guarantees.md", members);
+        List<Integer> row = row(members);
 
         assertTolerates(row.get(0), members, Failure.REPORTED, RingRuns::whole);
         assertTolerates(row.get(1), members, Failure.SILENT, RingRuns::whole);
@@ -56,7 +56,6 @@ class FailureTableTest {
         assertTolerates(row.get(3), members, Failure.SILENT, QuorumRuns::whole);
         assertTolerates(row.get(4), members, Failure.REPORTED, QuorumRuns::kept);
         assertTolerates(row.get(4), members, Failure.SILENT, QuorumRuns::kept);
-        assertEquals(List.of(row.get(1), row.get(0), row.get(2), row.get(4)), row("operations/operations.md", members));
     }
 
     @ParameterizedTest
@@ -101,8 +100,8 @@ class FailureTableTest {
     }
 
     /** The numbers in the row for a group of this size. */
-    private static List<Integer> row(String document, int members) throws IOException {
-        return Files.readAllLines(Path.of("..", "..", "docs", document)).stream()
+    private static List<Integer> row(int members) throws IOException {
+        return Files.readAllLines(Path.of("../../docs/reference/guarantees.md")).stream()
                 .filter(line -> line.matches("\\| " + members + " \\| \\d.*"))
                 .flatMap(line -> Pattern.compile("\\d+").matcher(line).results().skip(1))
                 .map(number -> Integer.valueOf(number.group()))

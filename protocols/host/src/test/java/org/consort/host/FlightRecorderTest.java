@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a recording of Java Flight Recorder has of a group, read as {@code docs/operations/operations.md} says. */
+/** What a recording of Java Flight Recorder has of a group, read as {@code docs/operations/monitoring.md} says. */
 @Tag("full")
 class FlightRecorderTest {
 

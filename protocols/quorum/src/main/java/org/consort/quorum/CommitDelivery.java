@@ -80,7 +80,7 @@ final class CommitDelivery {
         enter(log.view());
     }
 
-    /** True if this member has skipped entries; see {@code docs/internals/adr/0056-a-voter-with-a-gap-is-a-witness.md}. */
+    /** True if this member has skipped entries; see {@code docs/internals/adr/0039-joiners-vote-immediately.md}. */
     boolean isWitness() {
         return isWitness;
     }

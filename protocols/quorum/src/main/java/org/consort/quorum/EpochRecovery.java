@@ -15,7 +15,7 @@ import org.consort.spi.protocol.RecoveredLog;
 
 /**
  * Ends a recovered epoch: when its leader has committed everything in the log, it appends the view of the members that
- * have returned. See {@code docs/internals/adr/0012-recovering-a-group.md}.
+ * have returned. See {@code docs/internals/adr/0058-fixed-voters.md}.
  */
 final class EpochRecovery implements RecoveredLog {
 

@@ -7,7 +7,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 @ObjectClassDefinition(
         name = "Consort transport: Aeron",
         description =
-                "UDP for data and TCP for control, on one port for all groups of this node. See docs/internals/aeron.md.")
+                "UDP for data and TCP for control, on one port for all groups of this node. See docs/reference/transports.md.")
 @interface AeronConfiguration {
 
     @AttributeDefinition(description = "Name by which groups refer to this transport; the same on every node")

@@ -5,7 +5,7 @@ import org.consort.links.LinkSettings;
 import org.consort.spi.Settings;
 
 /**
- * The settings of one Aeron transport, validated. See docs/internals/aeron.md.
+ * The settings of one Aeron transport, validated. See docs/reference/transports.md.
  *
  * @param links the settings that all transports have in common; the port is for TCP and UDP, and 0 for any that is free
  *     in both

@@ -5,7 +5,7 @@ import java.util.List;
 import org.consort.spi.Settings;
 
 /**
- * The settings that all transports have in common, validated. See docs/internals/tcp.md.
+ * The settings that all transports have in common, validated. See docs/reference/transports.md.
  *
  * @param transport its type, for messages
  * @param bind the address to listen on; port 0 for any free one

@@ -6,7 +6,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 /** The configuration of one TCP transport, for the console. An underscore stands for a dot. */
 @ObjectClassDefinition(
         name = "Consort transport: TCP",
-        description = "One listening port for all groups of this node. See docs/internals/tcp.md.")
+        description = "One listening port for all groups of this node. See docs/reference/transports.md.")
 @interface TcpConfiguration {
 
     @AttributeDefinition(description = "Name by which groups refer to this transport; the same on every node")

@@ -7,7 +7,7 @@ import org.consort.links.LinkSettings;
 import org.consort.spi.Settings;
 
 /**
- * The settings of one TCP transport, validated. See docs/internals/tcp.md.
+ * The settings of one TCP transport, validated. See docs/reference/transports.md.
  *
  * @param links the settings that all transports have in common
  * @param io the API for readiness of sockets, never {@code AUTO}

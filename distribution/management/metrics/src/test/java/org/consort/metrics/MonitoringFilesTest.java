@@ -28,7 +28,8 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
 class MonitoringFilesTest {
 
     private static final Path SHIPPED = Path.of("../../src/main/deployment/monitoring");
-    private static final Path MANUAL = Path.of("../../../docs/operations/operations.md");
+    private static final Path MANUAL = Path.of("../../../docs/operations/monitoring.md");
+    private static final Path REFERENCE = Path.of("../../../docs/reference/metrics.md");
     private static final Pattern METRIC = Pattern.compile("\\b(?:consort|jvm|process)_[a-z_]+\\b");
 
     /** {@link MetricCatalogueTest} checks that a scrape has these metrics. */
@@ -72,6 +73,7 @@ class MonitoringFilesTest {
     @Test
     void each_alert_asks_for_metrics_that_there_are_and_the_manual_has_its_remedy() throws IOException {
         String manual = Files.readString(MANUAL);
+        assertKnown(named(manual));
         for (Map<?, ?> rule : alerts()) {
             Set<String> asked = named(String.valueOf(rule.get("expr")));
             assertTrue(!asked.isEmpty(), rule.toString());
@@ -83,11 +85,11 @@ class MonitoringFilesTest {
 
     @Test
     void the_manual_lists_every_metric_and_no_other() throws IOException {
-        Set<String> listed = named(Files.readString(MANUAL));
+        Set<String> listed = named(Files.readString(REFERENCE));
         assertKnown(listed);
         Set<String> left = new TreeSet<>(known());
         left.removeAll(listed);
-        assertEquals(Set.of(), left, "not in docs/operations/operations.md");
+        assertEquals(Set.of(), left, "not in docs/reference/metrics.md");
     }
 
     private static List<Map<?, ?>> alerts() throws IOException {

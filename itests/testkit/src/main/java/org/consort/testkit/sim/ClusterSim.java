@@ -379,7 +379,7 @@ public final class ClusterSim {
         return wiped;
     }
 
-    /** Does what operations.md recommends for a log that was refused: the others have it too. */
+    /** Does what docs/operations/durable-groups.md recommends for a log that was refused: the others have it too. */
     void operatorWipes(SimNode node) {
         String name = node.process().name();
         disk(name).wipe();

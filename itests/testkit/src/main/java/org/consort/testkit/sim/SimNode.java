@@ -198,7 +198,7 @@ final class SimNode {
                         .isPresent();
     }
 
-    /** Does what operations.md recommends for a new node, or one with a new disk. */
+    /** Does what docs/operations/durable-groups.md recommends for a new node, or one with a new disk. */
     private void askForVote() {
         if (isAskingForVote || !process.runs() || !lacksVote()) {
             return;

@@ -340,7 +340,7 @@ public final class Seeds {
         return quorum > 0
                         || all.values().stream()
                                 .anyMatch(seed -> seed.status == Status.NOT_IN || !seed.remedy.isEmpty())
-                ? ". If the missing nodes never return, see 'Starting over with an empty group' in docs/operations/operations.md"
+                ? ". If the missing nodes never return, see 'Starting over with an empty group' in docs/operations/blocked-groups.md"
                 : ". If the missing nodes never return, set found=always on one node; the group then starts empty, without its old state";
     }
 

@@ -66,7 +66,7 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * <p>The search for a running group continues at the same time, and whichever succeeds first counts. See {@code
- * docs/internals/adr/0012-recovering-a-group.md}. Group's thread.
+ * docs/internals/adr/0058-fixed-voters.md}. Group's thread.
  */
 public final class GroupRecovery implements RecoveringEpoch.Owner {
 

@@ -27,7 +27,7 @@ import org.consort.host.wire.StateCopy;
 /**
  * Lets a blocked in-memory group continue automatically when the reachable members have all remaining copies of its
  * state: every other node that may have had it asks to join, and has none. Waiting for them could bring nothing back.
- * See {@code docs/internals/adr/0040-remaining-copies.md}. Group's thread.
+ * See {@code docs/internals/adr/0041-retained-state.md}. Group's thread.
  */
 public final class RemainingCopies {
 

@@ -308,7 +308,7 @@ public final class LogStorage implements EpochLog.Owner {
         return hasQuarantine
                 ? "this node had committed entries that the group lacks (CONSORT-H414): they are in "
                         + LogFiles.QUARANTINE + "* in " + disk.where()
-                        + ". See 'A log is quarantined' in docs/operations/operations.md"
+                        + ". See 'A log is quarantined' in docs/operations/durable-groups.md"
                 : "";
     }
 

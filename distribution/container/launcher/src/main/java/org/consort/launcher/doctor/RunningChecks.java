@@ -32,7 +32,7 @@ final class RunningChecks {
                     "can't be written",
                     "give the container's user write access to etc/, or free some disk space. If the files come from elsewhere,"
                             + " such as a config map, change them there"),
-            List.of("is not used by any component", "rename the file; docs/operations/operations.md lists the names"));
+            List.of("is not used by any component", "rename the file; docs/operations/running.md lists the names"));
 
     private static final String OTHER = "see log/consort.log for details";
 

@@ -59,7 +59,7 @@ record EtcdPorts(List<Integer> ports) {
                 if (existing.stream().noneMatch(each -> each.name().equals(name))) {
                     throw new IOException("the home " + member.home().resolveSibling(name)
                             + " is missing. Put it back, or start the other nodes with"
-                            + " 'consort start --home DIR'; see \"A node never comes back\" in docs/operations/operations.md");
+                            + " 'consort start --home DIR'; see \"A node never comes back\" in docs/operations/durable-groups.md");
                 }
             }
         }
