@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.JavaCompiler;
@@ -21,11 +24,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The links of the documents lead to files that exist, and their example compiles. */
+/** The links of the documents and of the sources lead to pages that exist, and the examples compile. */
 class DocumentsTest {
 
     private static final int README_WORDS = 600;
-    private static final Pattern LINK = Pattern.compile("\\]\\(([^)#\\s]+)(?:#[^)]*)?\\)");
+    private static final Pattern LINK = Pattern.compile("\\]\\(([^)#\\s]*)(?:#([^)]+))?\\)");
+    private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
+    private static final Pattern PAGE = Pattern.compile("docs/[\\w/-]+\\.md");
+    private static final Pattern ADR = Pattern.compile("ADR (\\d+)");
     private static final Pattern EXAMPLE = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL);
     private static final Pattern QUOTED =
             Pattern.compile("<!-- (\\S+) -->\\n```(?:java|xml)\\n(.*?)```", Pattern.DOTALL);
@@ -44,22 +50,54 @@ class DocumentsTest {
             """;
 
     @Test
-    void every_link_between_documents_leads_to_a_file() {
+    void every_link_between_documents_leads_to_a_file_and_its_heading() {
         List<Path> documents = documents();
         List<String> broken = new ArrayList<>();
         for (Path document : documents) {
-            Matcher link = LINK.matcher(Repository.text(document));
+            Matcher link = LINK.matcher(prose(document));
             while (link.find()) {
                 String target = link.group(1);
-                boolean elsewhere = target.contains("://") || target.startsWith("mailto:");
-                if (!elsewhere && !Files.exists(document.resolveSibling(target))) {
-                    broken.add(Repository.name(document) + " → " + target);
+                if (target.contains("://") || target.startsWith("mailto:")) {
+                    continue;
+                }
+                Path file = target.isEmpty() ? document : document.resolveSibling(target);
+                String anchor = link.group(2);
+                if (!Files.exists(file) || (anchor != null && !anchors(file).contains(anchor))) {
+                    broken.add(Repository.name(document) + " → " + link.group());
                 }
             }
         }
 
         assertTrue(documents.size() > 5, "documents found: " + documents);
         assertEquals(List.of(), broken);
+    }
+
+    @Test
+    void every_page_and_decision_that_a_source_names_exists() throws IOException {
+        Path root = Repository.root();
+        String index = Repository.text(root.resolve("docs/internals/adr/README.md"));
+        List<String> missing = new ArrayList<>();
+        int found = 0;
+        for (Path source : sources(root)) {
+            // Some files are binary, and any bytes are valid in this encoding.
+            String text = Files.readString(source, StandardCharsets.ISO_8859_1);
+            Matcher page = PAGE.matcher(text);
+            while (page.find()) {
+                found++;
+                if (!Files.exists(root.resolve(page.group()))) {
+                    missing.add(Repository.name(source) + " → " + page.group());
+                }
+            }
+            Matcher adr = ADR.matcher(text);
+            while (adr.find()) {
+                if (!index.contains("](%04d-".formatted(Integer.parseInt(adr.group(1))))) {
+                    missing.add(Repository.name(source) + " → " + adr.group());
+                }
+            }
+        }
+
+        assertTrue(found > 50, found + " pages named");
+        assertEquals(List.of(), missing);
     }
 
     @Test
@@ -147,6 +185,38 @@ class DocumentsTest {
         List<String> options = List.of("-proc:none", "-cp", api, "-d", out.toString());
         return compiler.getTask(errors, null, null, options, null, List.of(source))
                 .call();
+    }
+
+    private static String prose(Path document) {
+        return Repository.text(document).replaceAll("(?s)```.*?```", "");
+    }
+
+    /** The anchors that GitHub gives to the headings. */
+    private static List<String> anchors(Path document) {
+        return HEADING.matcher(prose(document))
+                .results()
+                .map(heading -> heading.group(1).toLowerCase(Locale.ROOT))
+                .map(title -> title.replaceAll("[^\\w -]", "").replace(' ', '-'))
+                .toList();
+    }
+
+    /** All files, except for build output, the homes of nodes, and the hidden files of tools. */
+    private static List<Path> sources(Path folder) throws IOException {
+        List<Path> found = new ArrayList<>();
+        try (DirectoryStream<Path> children = Files.newDirectoryStream(folder)) {
+            for (Path child : children) {
+                String name = child.getFileName().toString();
+                if (name.matches("target|\\.(?!ci$).*") || Files.isDirectory(child.resolve("cache"))) {
+                    continue;
+                }
+                if (Files.isDirectory(child)) {
+                    found.addAll(sources(child));
+                } else if (Files.isRegularFile(child)) {
+                    found.add(child);
+                }
+            }
+        }
+        return found;
     }
 
     private static String readme() {
