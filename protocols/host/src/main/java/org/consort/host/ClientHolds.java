@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What has to be given back when a {@link GroupClient} ends. Whatever arrives later is given back at once. Thread-safe. */
+/**
+ * The resources to release when a {@link GroupClient} ends. Those that are added later are released at once.
+ * Thread-safe.
+ */
 final class ClientHolds {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientHolds.class);

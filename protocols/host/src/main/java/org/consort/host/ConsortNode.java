@@ -86,7 +86,7 @@ public final class ConsortNode implements Node {
             if (closed) {
                 throw new IllegalStateException("node " + name() + " is closed");
             }
-            // A listener hears of the state LEFT before the group is removed here.
+            // A listener is notified of the state LEFT before the group is removed here.
             if (group(group.name())
                     .filter(known -> known.state() != Group.State.LEFT)
                     .isPresent()) {
@@ -272,9 +272,9 @@ public final class ConsortNode implements Node {
     }
 
     /** If this node has left the group because its log or backup has a model that is not installed, the name of that model. */
-    public static Optional<String> lackedModel(Group group) {
+    public static Optional<String> missingModel(Group group) {
         return group instanceof HostedGroup hosted && group.state() == Group.State.LEFT
-                ? hosted.models().lacked()
+                ? hosted.models().missingModel()
                 : Optional.empty();
     }
 
@@ -336,15 +336,15 @@ public final class ConsortNode implements Node {
     }
 
     /**
-     * Announces to the members of all groups that this node will be silent on purpose, for at most {@code mostNanos}.
+     * Announces to the members of all groups that this node will be silent on purpose, for at most {@code maxNanos}.
      * The members do not suspect it meanwhile, up to their {@code pause.limit.ms}.
      */
-    public void announcePause(long mostNanos) {
+    public void announcePause(long maxNanos) {
         synchronized (groups) {
             groups.values()
                     .forEach(group -> group.local()
                             .ifPresent(local -> local.context()
-                                    .execute(() -> local.updates().transport().announcePause(mostNanos))));
+                                    .execute(() -> local.updates().transport().announcePause(maxNanos))));
         }
     }
 
@@ -392,7 +392,7 @@ public final class ConsortNode implements Node {
         if (isInCallback) {
             // The group is left only after this callback.
             long limit = limitNanos;
-            environment.idly(0, () -> close(all, limit));
+            environment.runWhenIdle(0, () -> close(all, limit));
         } else {
             close(all, limitNanos);
         }

@@ -112,11 +112,11 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
                 name(),
                 host.environment(),
                 Duration.ofNanos(host.settings().timing().leaveGraceNanos()));
-        this.seeds = host.asked().seeds();
+        this.seeds = host.requestedSettings().seeds();
         try {
             this.models = GroupModels.of(
                     host.modules().takeAbstractions(),
-                    new Settings("group " + name(), host.asked().settings()),
+                    new Settings("group " + name(), host.requestedSettings().settings()),
                     this);
         } catch (RuntimeException e) {
             host.executors().close();
@@ -128,7 +128,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     /** Starts the first member. */
     void begin() {
         host.modules()
-                .protocol(host.asked().protocol())
+                .protocol(host.requestedSettings().protocol())
                 .ifPresent(factory -> JvmWarmup.load(factory, host.environment()));
         if (JoinReminder.isNeeded()) {
             new JoinReminder(this, host.environment(), System.err).begin();
@@ -329,7 +329,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     @Override
     public String name() {
-        return host.asked().name();
+        return host.requestedSettings().name();
     }
 
     @Override

@@ -51,7 +51,7 @@ final class JvmWarmup {
     /** The first run takes longer, since a group may need the code soon. */
     private static final long FIRST_NANOS = 200_000_000;
 
-    private static final long AGAIN_NANOS = 20_000_000;
+    private static final long INTERVAL_NANOS = 20_000_000;
 
     /**
      * A JVM compiles code fully after it has run for about ten seconds, and drops the branches that it never saw taken.
@@ -78,7 +78,7 @@ final class JvmWarmup {
 
     private final ResolvedStack stack;
     private final WarmupMember[] warmupMembers = new WarmupMember[MEMBERS];
-    private final Deque<Sent> flying = new ArrayDeque<>();
+    private final Deque<Sent> inFlight = new ArrayDeque<>();
     private final View view;
     private long now = STEP_NANOS;
     private int dead = -1;
@@ -102,7 +102,7 @@ final class JvmWarmup {
      * member.
      */
     static void load(ProtocolFactory factory, Environment environment) {
-        environment.idly(0, () -> {
+        environment.runWhenIdle(0, () -> {
             try {
                 if (RUNS.get(InstalledProtocol.unwrap(factory).getClass()).get() == 0) {
                     new JvmWarmup(factory).run();
@@ -115,7 +115,7 @@ final class JvmWarmup {
 
     /** Warms up all installed protocols from time to time, until their code is compiled. */
     static void of(GroupModules modules, Environment environment) {
-        environment.idly(IDLE_MILLIS, () -> {
+        environment.runWhenIdle(IDLE_MILLIS, () -> {
             FlightRecorder.load();
             PeerLoss.load();
             boolean again = false;
@@ -136,7 +136,7 @@ final class JvmWarmup {
         if (runs >= TIMES) {
             return false;
         }
-        long end = System.nanoTime() + (runs == 0 ? FIRST_NANOS : AGAIN_NANOS);
+        long end = System.nanoTime() + (runs == 0 ? FIRST_NANOS : INTERVAL_NANOS);
         try {
             while (System.nanoTime() < end) {
                 new JvmWarmup(factory).run();
@@ -214,8 +214,8 @@ final class JvmWarmup {
                     member.epochs.burstEnd(now);
                 }
             }
-            for (int i = flying.size(); i > 0; i--) {
-                arrive(flying.removeFirst());
+            for (int i = inFlight.size(); i > 0; i--) {
+                receive(inFlight.removeFirst());
             }
         }
         for (WarmupMember member : warmupMembers) {
@@ -232,7 +232,7 @@ final class JvmWarmup {
         return over;
     }
 
-    private void arrive(Sent sent) {
+    private void receive(Sent sent) {
         Slab frame = sent.frame();
         MemberId from = warmupMembers[sent.from()].id;
         Protocol to = warmupMembers[sent.to()].epochs.machine(
@@ -244,18 +244,18 @@ final class JvmWarmup {
         frame.release();
     }
 
-    private void each(Pair what) {
+    private void each(PairAction what) {
         for (WarmupMember member : warmupMembers) {
             for (WarmupMember other : warmupMembers) {
                 if (member != other && member.index != dead) {
-                    what.does(member, other);
+                    what.accept(member, other);
                 }
             }
         }
     }
 
-    private interface Pair {
-        void does(WarmupMember member, WarmupMember other);
+    private interface PairAction {
+        void accept(WarmupMember member, WarmupMember other);
     }
 
     /** One member. */
@@ -283,7 +283,7 @@ final class JvmWarmup {
         public Channel.Offer send(MemberId to, NetworkPath path, Frame frame) {
             ByteBuffer copy = ByteBuffer.allocate(frame.length()).order(ByteOrder.LITTLE_ENDIAN);
             frame.writeTo(copy);
-            flying.add(new Sent(index, view.rankOf(to), Slab.of(copy)));
+            inFlight.add(new Sent(index, view.rankOf(to), Slab.of(copy)));
             return Channel.Offer.ACCEPTED;
         }
 

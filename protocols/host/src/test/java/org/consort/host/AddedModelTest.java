@@ -90,7 +90,7 @@ class AddedModelTest {
         if (hasModel) {
             install("b");
         }
-        cluster.network.letGo("b/consort-orders-transfer");
+        cluster.network.release("b/consort-orders-transfer");
         if (!hasModel) {
             awaitRefusal("b");
             install("b");
@@ -217,7 +217,7 @@ class AddedModelTest {
                 "a transfer", () -> cluster.group("c").stateDetail().contains("the entries after"));
         cluster.network.hold("c/consort-orders-transfer");
         add("a", "b");
-        cluster.network.letGo("c/consort-orders-transfer");
+        cluster.network.release("c/consort-orders-transfer");
         awaitRefusal("c");
         install("c");
         cluster.awaitTogether("a", "b", "c");
@@ -259,7 +259,7 @@ class AddedModelTest {
         cluster.start("a");
         if (isAdded) {
             awaitRefusal("a");
-            assertEquals("late", ConsortNode.lackedModel(cluster.group("a")).orElseThrow());
+            assertEquals("late", ConsortNode.missingModel(cluster.group("a")).orElseThrow());
             cluster.kill("a");
             cluster.extraModels = List.of(LATE);
             cluster.startAll("a");
@@ -300,7 +300,7 @@ class AddedModelTest {
 
     private void awaitRefusal(String name) {
         cluster.network.await(
-                "a refusal", () -> cluster.group(name).stateDetail().contains(VersionLevels.lacks("late")));
+                "a refusal", () -> cluster.group(name).stateDetail().contains(VersionLevels.missingModelReason("late")));
     }
 
     private boolean hasService(String name) {

@@ -185,7 +185,7 @@ class DirectMessagesTest {
         cluster.network.run(500);
         assertNotExecuted(Reason.BUSY, await(fromAToB().send(bytes("more"))));
         assertTrue(sent.stream().noneMatch(CompletableFuture::isDone));
-        cluster.network.letGo("b/consort-orders-callbacks");
+        cluster.network.release("b/consort-orders-callbacks");
         assertTrue(await(sent.get(7)).isDone());
         assertEquals(IntStream.range(0, 8).boxed().toList(), seen);
         assertTrue(await(fromAToB().send(bytes("more"))).isDone());
@@ -219,7 +219,7 @@ class DirectMessagesTest {
                 .limit(9)
                 .toList();
         cluster.network.run(5_000);
-        cluster.network.letGo("a/consort-orders-callbacks");
+        cluster.network.release("a/consort-orders-callbacks");
         assertTrue(await(calls.get(7)).isDone());
         assertUnknown("no memory for it now", await(calls.get(8)));
     }

@@ -158,7 +158,7 @@ class DiscoveryTest {
                 cluster.network.after(random.nextLong(5_000 * TestNetwork.MILLI), () -> cluster.start(name));
             }
             cluster.network.run(5_000 + millis);
-            assertTrue(cluster.group("a").stateDetail().contains("at-gone: no answer"), cluster.standing());
+            assertTrue(cluster.group("a").stateDetail().contains("at-gone: no answer"), cluster.describe());
 
             Files.writeString(file, "at-a\nat-b\nat-c\n");
             long corrected = cluster.network.nowNanos();

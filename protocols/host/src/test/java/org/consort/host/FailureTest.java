@@ -260,7 +260,7 @@ class FailureTest {
             cluster.submit(other, "alone");
             assertEquals(Group.State.LEFT, cluster.group(failing).state());
             assertTrue(
-                    cluster.group(failing).stateDetail().matches(".*model .* threw .*planted.*"), cluster.standing());
+                    cluster.group(failing).stateDetail().matches(".*model .* threw .*planted.*"), cluster.describe());
             assertTrue(
                     log.lines().anyMatch(line -> line.matches(".*CONSORT-H111.* member=" + failing + ".*planted.*")),
                     log);
@@ -340,7 +340,7 @@ class FailureTest {
         assertTrue(Long.parseLong(cluster.group("b").statistics().get("callbacks.bytes")) < 1 << 20);
         assertEquals(2, cluster.group("a").view().size());
 
-        cluster.network.letGo("b/consort-orders-callbacks");
+        cluster.network.release("b/consort-orders-callbacks");
         cluster.network.run(1000);
         CompletableFuture<Outcome<Receipt>> after =
                 Outcome.of(cluster.group("a").submit(ByteBuffer.allocate(10)));

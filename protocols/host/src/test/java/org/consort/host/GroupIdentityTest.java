@@ -327,7 +327,7 @@ class GroupIdentityTest {
         }
     }
 
-    /** It has received the group's state. But a refused connection is no answer: the others go on. */
+    /** It has received the group's state. But a refused connection is no answer: the others continue. */
     @Test
     void a_joiner_behind_a_firewall_does_not_continue_alone() {
         TestCluster cluster = new TestCluster("a", "b", "c");
@@ -350,7 +350,7 @@ class GroupIdentityTest {
         cluster.awaitTogether("a", "b", "c");
     }
 
-    /** What it had retained has died with its process, so nobody waits for it when the group has to begin anew. */
+    /** What it had retained has died with its process, so nobody waits for it when the group has to begin again. */
     @Test
     void a_node_that_crashes_while_it_joins_again_is_not_waited_for() {
         TestCluster cluster = new TestCluster("a", "b", "c");
@@ -489,7 +489,7 @@ class GroupIdentityTest {
                 together++;
             } else {
                 for (Group group : cluster.groups.values()) {
-                    assertTrue(group.stateDetail().contains("give all nodes the same seeds"), cluster.standing());
+                    assertTrue(group.stateDetail().contains("give all nodes the same seeds"), cluster.describe());
                 }
             }
         }

@@ -225,12 +225,12 @@ class IncrementalRejoinTest {
         cluster.network.run(10_000);
 
         assertTrue(count("c", "callbacks.bytes") < 2 * 65_536, count("c", "callbacks.bytes") + " bytes");
-        assertTrue(cluster.group("c").stateDetail().contains("callbacks"), cluster.standing());
+        assertTrue(cluster.group("c").stateDetail().contains("callbacks"), cluster.describe());
         long beforeNanos = cluster.network.nowNanos();
         missed.add(send("a", 1));
         assertTrue(cluster.network.nowNanos() - beforeNanos < 10 * TestNetwork.MILLI, "the group waits for c");
 
-        cluster.network.letGo("c/consort-orders-callbacks");
+        cluster.network.release("c/consort-orders-callbacks");
         cluster.awaitTogether("a", "b", "c");
         cluster.network.run(100);
         assertEquals(missed, heard);

@@ -244,7 +244,7 @@ class JoinTest {
         assertEquals(restoring, c.stateDetail(), "the models are still in use");
 
         cluster.network.streaming.clear();
-        cluster.network.letGo("c/consort-orders-transfer");
+        cluster.network.release("c/consort-orders-transfer");
         cluster.awaitTogether(other, "c");
         assertEquals(cluster.history(other).entries, cluster.history("c").entries);
     }
@@ -411,7 +411,7 @@ class JoinTest {
         cluster.network.run(10_000);
         assertTrue(c.stateDetail().contains("has stalled"), c.stateDetail());
         String other = c.stateDetail().contains("from " + cluster.group("a").self()) ? "b" : "a";
-        cluster.network.letGo(other + "/consort-orders-transfer");
+        cluster.network.release(other + "/consort-orders-transfer");
         cluster.network.run(25_000);
 
         assertEquals(Group.State.ACTIVE, c.state(), c.stateDetail());
@@ -428,7 +428,7 @@ class JoinTest {
         Group b = cluster.start("b");
         cluster.network.run(45_000);
         assertTrue(b.stateDetail().contains("restarts after 64 s"), b.stateDetail());
-        cluster.network.letGo("a/consort-orders-transfer");
+        cluster.network.release("a/consort-orders-transfer");
 
         cluster.awaitTogether("a", "b");
     }

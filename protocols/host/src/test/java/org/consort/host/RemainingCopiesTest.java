@@ -24,7 +24,7 @@ class RemainingCopiesTest {
 
     private final TestCluster cluster = new TestCluster("a", "b", "c");
     private RemainingCopies copies;
-    /** The state that those have that ask. */
+    /** The state of the requesting nodes. */
     private StateCopy retained = StateCopy.NONE;
 
     @BeforeEach

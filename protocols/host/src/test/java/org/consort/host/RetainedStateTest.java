@@ -127,7 +127,7 @@ class RetainedStateTest {
                         .toList());
     }
 
-    /** Forcing the group would leave the other node out for good, although only a setting is wrong. */
+    /** Forcing the group would leave the other node out permanently, although only a setting is wrong. */
     @Test
     void a_member_that_another_node_denies_names_the_setting_instead_of_force() {
         TestCluster cluster = new TestCluster("a", "b");

@@ -272,7 +272,7 @@ public final class Sequencer implements Protocol {
         if (over() || !leads() || syncing || !sequencerView.differsFrom(view())) {
             return;
         }
-        if (!sequencerView.mayGoOn(view())) {
+        if (!sequencerView.hasQuorum(view())) {
             context.stalled("too few of the view can be reached");
             return;
         }

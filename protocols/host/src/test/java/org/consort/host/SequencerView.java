@@ -72,7 +72,7 @@ final class SequencerView {
     }
 
     /** True if enough of a view are left to form the next one. */
-    boolean mayGoOn(View view) {
+    boolean hasQuorum(View view) {
         if (!hasLost(view) || view.policy() == View.Policy.LAST_SURVIVOR) {
             return true;
         }

@@ -201,7 +201,7 @@ class StackChangeTest {
         awaitEpoch(3);
     }
 
-    /** It reports no trouble itself. The members that have submitted nothing can't notice it. */
+    /** It reports no stall itself. The members that have submitted nothing can't notice it. */
     @ParameterizedTest
     @ValueSource(strings = {"b", "c"})
     void a_protocol_that_orders_nothing_any_more_is_reported_and_can_be_forced_out(String forcedAt) {

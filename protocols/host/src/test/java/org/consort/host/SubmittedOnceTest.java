@@ -22,7 +22,7 @@ class SubmittedOnceTest {
 
     private final TestCluster cluster = new TestCluster("a", "b", "c");
 
-    private List<Message> heardBy(String name) {
+    private List<Message> receivedBy(String name) {
         List<Message> heard = new ArrayList<>();
         cluster.group(name).listen(new GroupListener() {
             @Override
@@ -44,8 +44,8 @@ class SubmittedOnceTest {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The last of them comes after all that could be heard twice. */
-    private void assertHeard(List<String> texts, List<Message> heard) {
+    /** The last of them follows every possible duplicate. */
+    private void assertReceived(List<String> texts, List<Message> heard) {
         String last = texts.get(texts.size() - 1);
         cluster.network.await("the last message", () -> texts(heard).contains(last));
         assertEquals(texts, texts(heard));
@@ -61,13 +61,13 @@ class SubmittedOnceTest {
     @Test
     void a_retry_at_another_member_is_acknowledged_with_the_first_receipt() {
         cluster.startAll("a", "b", "c");
-        List<Message> heard = heardBy("c");
+        List<Message> heard = receivedBy("c");
         Receipt first = submit("a", "hello", "order-1");
 
         assertEquals(first, submit("b", "hello", "order-1"));
         assertEquals(first, submit("a", "hello", "order-1"));
         submit("b", "world", "order-2");
-        assertHeard(List.of("order-1:hello", "order-2:world"), heard);
+        assertReceived(List.of("order-1:hello", "order-2:world"), heard);
         assertEquals(first, heard.get(0).receipt());
     }
 
@@ -77,38 +77,38 @@ class SubmittedOnceTest {
         Receipt first = submit("b", "hello", "order-1");
         cluster.start("c");
         cluster.awaitTogether("a", "b", "c");
-        List<Message> heard = heardBy("a");
+        List<Message> heard = receivedBy("a");
         cluster.kill("b");
         cluster.awaitTogether("a", "c");
 
         assertEquals(first, submit("c", "hello", "order-1"));
         submit("c", "end", "order-2");
-        assertHeard(List.of("order-2:end"), heard);
+        assertReceived(List.of("order-2:end"), heard);
     }
 
     @Test
     void large_messages_and_empty_ones_are_delivered_once_too() {
         cluster.startAll("a", "b", "c");
-        List<Message> heard = heardBy("c");
+        List<Message> heard = receivedBy("c");
         String large = "x".repeat(300_000);
         Receipt first = submit("a", large, "large");
 
         assertEquals(first, submit("b", large, "large"));
         submit("b", "", "empty");
-        assertHeard(List.of("large:" + large, "empty:"), heard);
+        assertReceived(List.of("large:" + large, "empty:"), heard);
     }
 
     @Test
     void without_an_id_each_submission_is_a_message_of_its_own() {
         cluster.startAll("a", "b", "c");
-        List<Message> heard = heardBy("c");
+        List<Message> heard = receivedBy("c");
         for (int i = 0; i < 2; i++) {
             CompletableFuture<Outcome<Receipt>> outcome =
                     Outcome.of(cluster.group("a").submit(bytes("again"), Delivery.ATOMIC));
             cluster.network.await("an outcome", outcome::isDone);
         }
         submit("a", "end", "end");
-        assertHeard(List.of("-:again", "-:again", "end:end"), heard);
+        assertReceived(List.of("-:again", "-:again", "end:end"), heard);
         assertEquals(Optional.empty(), heard.get(0).id());
     }
 

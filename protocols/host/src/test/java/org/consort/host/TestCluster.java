@@ -85,7 +85,7 @@ final class TestCluster {
         try {
             network.await("one view of " + List.of(names), () -> areTogether(names));
         } catch (AssertionError e) {
-            throw new AssertionError(e.getMessage() + "; " + standing(), e);
+            throw new AssertionError(e.getMessage() + "; " + describe(), e);
         }
     }
 
@@ -121,7 +121,7 @@ final class TestCluster {
         return files;
     }
 
-    String standing() {
+    String describe() {
         StringBuilder all = new StringBuilder();
         groups.forEach((name, g) -> all.append(name)
                 .append('=')

@@ -314,7 +314,7 @@ final class TestNetwork {
     }
 
     /** Tasks of an executor run again. */
-    void letGo(String executor) {
+    void release(String executor) {
         held.remove(executor);
         java.util.ArrayDeque<Runnable> tasks = waiting.remove(executor);
         if (tasks != null) {

@@ -8,7 +8,7 @@ import org.consort.host.runtime.CrashReporter;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
-/** What reports the ends of the processes of a {@link TestNetwork}. */
+/** The crash reporters of the processes of a {@link TestNetwork}. */
 final class TestReporters {
 
     private final TestNetwork network;

@@ -33,7 +33,10 @@ class TransportBundleUpdateTest {
         return cluster.replaced(ConsortNode.moduleAdded(cluster.group(name), next));
     }
 
-    /** Without load: the sequencer of these tests loses for good what a broken link loses. The simulator and the containers have real protocols. */
+    /**
+     * Without load: the sequencer of these tests loses permanently what a broken link loses. The simulator and the
+     * containers have real protocols.
+     */
     @Test
     void a_member_is_there_again_as_the_same_after_more_than_the_timeout_of_suspicion() {
         cluster.startAll("a", "b", "c");

@@ -134,7 +134,7 @@ class TransportMigrationTest {
         }
     }
 
-    private void letGoOn(String... names) {
+    private void release(String... names) {
         for (String name : names) {
             cluster.transport(name).resume();
             cluster.transport("other", name).resume();
@@ -146,7 +146,7 @@ class TransportMigrationTest {
         for (int i = 0; i < times; i++) {
             hold(name);
             cluster.network.run(1500);
-            letGoOn(name);
+            release(name);
             cluster.network.run(300);
         }
     }
@@ -175,7 +175,7 @@ class TransportMigrationTest {
         hold("a", "b", "c");
         cluster.network.run(10_000);
         cluster.network.heal();
-        letGoOn("a", "b", "c");
+        release("a", "b", "c");
         cluster.network.await("an outcome", change::isDone);
         assertInstanceOf(Outcome.Done.class, change.join());
     }

@@ -15,13 +15,14 @@ import org.consort.host.wire.ModuleVersion;
 import org.consort.spi.transport.ChannelRequest;
 
 /**
- * What all incarnations of this node's member of a group share.
+ * The context that all incarnations of this node's member of a group share.
  *
  * @param status the group as users see it
  * @param notes what each incarnation passes on to the next
- * @param exclusions how often this node was excluded. Sponsors count that too, but can't always tell an exclusion from a voluntary leave
+ * @param exclusions how often this node was excluded. Sponsors count that too, but can't always tell an exclusion from
+ *     a voluntary leave
  * @param settings the host's own settings, checked
- * @param asked the settings as the user gave them, with those of protocols and models
+ * @param requestedSettings the settings as the user gave them, with those of protocols and models
  * @param environment threads, clocks and randomness
  * @param modules protocols, models and transports
  * @param executors threads of this group
@@ -36,7 +37,7 @@ public record GroupContext(
         RecoveryNotes notes,
         RejoinBackoff exclusions,
         HostSettings settings,
-        GroupSettings asked,
+        GroupSettings requestedSettings,
         Environment environment,
         GroupModules modules,
         GroupExecutors executors,
@@ -51,7 +52,7 @@ public record GroupContext(
     /** How a member with this identity opens its channels. */
     public ChannelRequest channelRequest(MemberId self) {
         return new ChannelRequest(
-                asked.name(), self, FRAME_LIMIT_BYTES, settings.timing().heartbeatNanos());
+                requestedSettings.name(), self, FRAME_LIMIT_BYTES, settings.timing().heartbeatNanos());
     }
 
     /** Names and wire versions of the protocols here. */
@@ -71,7 +72,7 @@ public record GroupContext(
 
     /** The network path on which this node would found the group: its transport, at its security level. */
     public String path() {
-        return security.configured(asked.transport());
+        return security.configured(requestedSettings.transport());
     }
 
     /** Adds the statistics of the counters and callbacks, by name. */

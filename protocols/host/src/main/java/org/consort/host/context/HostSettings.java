@@ -25,7 +25,7 @@ import org.consort.spi.Settings;
  * @param staticMembers the configured set of {@link View.Policy#STATIC}
  * @param found when this node may found the group
  * @param foundQuorum how many nodes must have met before one founds the group, where seeds are looked up; else 0
- * @param abstractions names of the the group's models; empty for all that are installed
+ * @param abstractions names of the group's models; empty for all that are installed
  * @param directInline whether direct messages are delivered on the group's thread
  * @param security what protects the group's links
  */
@@ -41,11 +41,11 @@ public record HostSettings(
         SecuritySettings security) {
 
     /** The smallest {@code transfer.window.bytes}. */
-    public static final long LEAST_WINDOW_BYTES = 1L << 19;
+    public static final long MIN_WINDOW_BYTES = 1L << 19;
     /** The largest {@code transfer.window.bytes}. */
-    public static final long MOST_WINDOW_BYTES = 1L << 28;
+    public static final long MAX_WINDOW_BYTES = 1L << 28;
 
-    private static final long LONGEST_BACKOFF_FACTOR = 30;
+    private static final long MAX_BACKOFF_FACTOR = 30;
     private static final long MILLI = 1_000_000L;
     private static final long KIB = 1L << 10;
     private static final long MIB = 1L << 20;
@@ -106,15 +106,15 @@ public record HostSettings(
             long replaceNanos) {}
 
     /** A limit that follows a share of the memory budget, within a range. A setting narrows the range to one value. */
-    public record Limit(MemoryShare share, long leastBytes, long mostBytes) {
+    public record Limit(MemoryShare share, long minBytes, long maxBytes) {
 
         /** The limit at this moment. */
         public long bytes(NodeMemory.GroupMemory memory) {
-            return Math.max(leastBytes, Math.min(mostBytes, share.of(memory.bytes())));
+            return Math.max(minBytes, Math.min(maxBytes, share.of(memory.bytes())));
         }
 
         private Limit unlessSet(Settings settings, String name, long largestBytes) {
-            long set = settings.number(name, -1, leastBytes, largestBytes);
+            long set = settings.number(name, -1, minBytes, largestBytes);
             return set < 0 ? this : new Limit(share, set, set);
         }
     }
@@ -225,9 +225,9 @@ public record HostSettings(
         return quorum;
     }
 
-    /** Delays a node that is excluded or ejected again and again. */
+    /** Delays a node that is excluded or ejected repeatedly. */
     public RejoinBackoff rejoinBackoff() {
-        return new RejoinBackoff(timing.backoffNanos(), LONGEST_BACKOFF_FACTOR * timing.backoffNanos());
+        return new RejoinBackoff(timing.backoffNanos(), MAX_BACKOFF_FACTOR * timing.backoffNanos());
     }
 
     /** How long a module may be missing while its bundle is updated; 0 if the node is to leave its groups immediately. */
@@ -259,7 +259,7 @@ public record HostSettings(
                 settings.number("replace.limit.ms", 10_000, 0, 600_000) * MILLI);
     }
 
-    /** Whoever raises the suspicion timeout expects long pauses, so the default grows with it. */
+    /** A higher suspicion timeout implies long pauses, so the default grows with it. */
     private static long responseMillis(Settings settings, long suspicion) {
         long usual = Math.max(Math.min(150, suspicion), suspicion * 150 / 2_000);
         long response = settings.number("response.timeout.ms", usual, 10, 600_000);
@@ -278,8 +278,8 @@ public record HostSettings(
                 new Limit(MemoryShare.CALLBACKS, 64 * KIB, 16 * MIB)
                         .unlessSet(settings, "callback.limit.bytes", 1024 * MIB),
                 settings.number("transfer.tail.limit.bytes", 4096 * MIB, MIB, 1024 * 1024 * MIB),
-                new Limit(MemoryShare.TRANSFER_WINDOW, LEAST_WINDOW_BYTES, 16 * MIB)
-                        .unlessSet(settings, "transfer.window.bytes", MOST_WINDOW_BYTES),
+                new Limit(MemoryShare.TRANSFER_WINDOW, MIN_WINDOW_BYTES, 16 * MIB)
+                        .unlessSet(settings, "transfer.window.bytes", MAX_WINDOW_BYTES),
                 settings.number("transfer.throttle.min.bytes", 256 * KIB, 16 * KIB, 1024 * 1024 * MIB),
                 new Limit(MemoryShare.RECENT_LOG, 0, 256 * MIB)
                         .unlessSet(settings, "recent.log.limit.bytes", 65_536 * MIB),

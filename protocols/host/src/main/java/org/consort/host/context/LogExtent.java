@@ -1,7 +1,7 @@
 package org.consort.host.context;
 
 /**
- * How far a log on disk goes.
+ * The extent of a log on disk.
  *
  * @param disk see {@link org.consort.VoterId#disk}
  * @param line see {@link org.consort.View#line}

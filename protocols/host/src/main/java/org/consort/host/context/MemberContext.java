@@ -100,7 +100,7 @@ public final class MemberContext {
 
     /** The name of the group. Any thread. */
     public String name() {
-        return group.asked().name();
+        return group.requestedSettings().name();
     }
 
     /** Any thread. */

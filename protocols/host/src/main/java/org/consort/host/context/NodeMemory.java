@@ -25,7 +25,7 @@ public final class NodeMemory {
     public static final String HEAP_PROPERTY = "consort.heap";
 
     /** Such a message takes no more memory than the window that each sender has anyway. */
-    private static final long LEAST_MESSAGE_BYTES = 1 << 20;
+    private static final long MIN_MESSAGE_BYTES = 1 << 20;
 
     /** Smaller changes of a state are not worth the lock. */
     private static final long PRECISION_BYTES = 64 << 10;
@@ -80,7 +80,7 @@ public final class NodeMemory {
 
         private GroupMemory() {}
 
-        /** What this node can hold for the group. */
+        /** This node's memory capacity for the group. */
         public Capacity own() {
             return own;
         }
@@ -132,7 +132,7 @@ public final class NodeMemory {
             });
         }
 
-        /** A member has reported what it can hold. */
+        /** A member has reported its memory capacity. */
         public void reported(String member, Capacity capacity) {
             change(() -> others.replace(member, capacity));
         }
@@ -168,7 +168,7 @@ public final class NodeMemory {
             smallest = least;
             outgoingBytes = MemoryShare.OUTGOING.of(least.groupBytes()) * 3 / Math.max(3, members.size());
             messageBytes = Math.max(
-                    LEAST_MESSAGE_BYTES, MemoryShare.INCOMING.of(least.groupBytes()) / Math.max(2, members.size()));
+                    MIN_MESSAGE_BYTES, MemoryShare.INCOMING.of(least.groupBytes()) / Math.max(2, members.size()));
             long free = least.stateBytes() - stateBytes();
             for (ModelMemory model : models.values()) {
                 model.limitBytes = Math.max(0, free + model.usedBytes);

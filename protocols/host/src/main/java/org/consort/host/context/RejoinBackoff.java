@@ -15,9 +15,9 @@ public final class RejoinBackoff {
     private static final long STABLE_FACTOR = 5;
 
     /** @param returnNanos when the member came back; {@link Long#MAX_VALUE} if it has not */
-    private record Fall(int times, long atNanos, long returnNanos) {}
+    private record Failure(int times, long atNanos, long returnNanos) {}
 
-    private final Map<String, Fall> falls = new HashMap<>();
+    private final Map<String, Failure> failures = new HashMap<>();
     private final long firstWaitNanos;
     private final long longestWaitNanos;
 
@@ -29,34 +29,34 @@ public final class RejoinBackoff {
 
     /** A member has left a view, and not voluntarily. */
     public void recordFailure(String name, long nowNanos) {
-        Fall last = falls.get(name);
-        int times = last == null || forgiven(last, nowNanos)
+        Failure last = failures.get(name);
+        int times = last == null || isExpired(last, nowNanos)
                 ? 1
                 : Math.max(1, last.times() + 1 - stablePeriods(last, nowNanos));
-        for (Map.Entry<String, Fall> each : List.copyOf(falls.entrySet())) {
-            if (forgiven(each.getValue(), nowNanos)) {
-                falls.remove(each.getKey());
+        for (Map.Entry<String, Failure> each : List.copyOf(failures.entrySet())) {
+            if (isExpired(each.getValue(), nowNanos)) {
+                failures.remove(each.getKey());
             }
         }
-        if (falls.size() < REMEMBERED) {
-            falls.put(name, new Fall(times, nowNanos, Long.MAX_VALUE));
+        if (failures.size() < REMEMBERED) {
+            failures.put(name, new Failure(times, nowNanos, Long.MAX_VALUE));
         }
     }
 
     /** A member of this name is in the view. */
     public void recordReturn(String name, long nowNanos) {
-        falls.computeIfPresent(
-                name, (same, last) -> new Fall(last.times(), last.atNanos(), Math.min(last.returnNanos(), nowNanos)));
+        failures.computeIfPresent(
+                name, (same, last) -> new Failure(last.times(), last.atNanos(), Math.min(last.returnNanos(), nowNanos)));
     }
 
-    private int stablePeriods(Fall fall, long nowNanos) {
-        long stayedNanos = fall.returnNanos() < nowNanos ? nowNanos - fall.returnNanos() : 0;
-        return (int) Math.min(fall.times(), stayedNanos / Math.max(1, STABLE_FACTOR * firstWaitNanos));
+    private int stablePeriods(Failure failure, long nowNanos) {
+        long stayedNanos = failure.returnNanos() < nowNanos ? nowNanos - failure.returnNanos() : 0;
+        return (int) Math.min(failure.times(), stayedNanos / Math.max(1, STABLE_FACTOR * firstWaitNanos));
     }
 
     /** How long a member of this name still has to wait, in nanoseconds; 0 if it may join. */
     public long waitNanos(String name, long nowNanos) {
-        Fall last = falls.get(name);
+        Failure last = failures.get(name);
         if (last == null || last.times() < 2) {
             return 0;
         }
@@ -65,7 +65,7 @@ public final class RejoinBackoff {
         return Math.max(0, last.atNanos() + wait - nowNanos);
     }
 
-    private boolean forgiven(Fall fall, long nowNanos) {
-        return nowNanos - fall.atNanos() > 10 * longestWaitNanos;
+    private boolean isExpired(Failure failure, long nowNanos) {
+        return nowNanos - failure.atNanos() > 10 * longestWaitNanos;
     }
 }

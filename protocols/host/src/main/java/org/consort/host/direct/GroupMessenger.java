@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /** The {@link Messenger} of one subject. It outlives the incarnations of this node's member. Any thread. */
 public final class GroupMessenger implements Messenger {
 
-    private static final Duration LONGEST_TIMEOUT = Duration.ofDays(10_000);
+    private static final Duration MAX_TIMEOUT = Duration.ofDays(10_000);
 
     /** The group that the messenger belongs to. */
     public interface Owner {
@@ -181,7 +181,7 @@ public final class GroupMessenger implements Messenger {
         }
         return asMember((direct, sessions) -> {
             long deadlineNanos =
-                    direct.now() + (timeout.compareTo(LONGEST_TIMEOUT) < 0 ? timeout : LONGEST_TIMEOUT).toNanos();
+                    direct.now() + (timeout.compareTo(MAX_TIMEOUT) < 0 ? timeout : MAX_TIMEOUT).toNanos();
             return how.apply(
                     sessions,
                     member -> call(sessions, member, session -> session.ask(subjectBytes, payload, deadlineNanos)));

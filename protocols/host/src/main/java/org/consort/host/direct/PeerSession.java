@@ -54,7 +54,7 @@ final class PeerSession implements ReceivedMessage.Answers {
     private static final ByteBuffer NO_PAYLOAD = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
     /**
-     * What the sessions of a member share.
+     * The state that the sessions of a member share.
      *
      * @param delivery runs receivers and completes futures, one task at a time
      * @param deadlines of all requests
@@ -89,8 +89,8 @@ final class PeerSession implements ReceivedMessage.Answers {
     private Outcome.@Nullable NotExecuted<?> closed;
 
     // Written by the delivery thread.
-    private volatile long processedThere;
-    private volatile long processedHere;
+    private volatile long processedByPeer;
+    private volatile long processedLocally;
     private long reportedHere;
     private boolean hasUnsentAnswers;
 
@@ -106,7 +106,7 @@ final class PeerSession implements ReceivedMessage.Answers {
         this.reachedNanos = context.now();
         this.limitBytes = context.settings().bounds().messageBytes();
         this.buffer = new SendBuffer(shared.pool());
-        this.link = new ReliableLink(buffer, new RecordReader(this::keeps, this::received)::read, output);
+        this.link = new ReliableLink(buffer, new RecordReader(this::shouldBuffer, this::received)::read, output);
     }
 
     // ---- callers
@@ -157,7 +157,7 @@ final class PeerSession implements ReceivedMessage.Answers {
             return closed;
         } else if (payload.remaining() > largestBytes()) {
             return new Outcome.NotExecuted<>(Reason.TOO_LARGE, tooLarge("message", payload.remaining()));
-        } else if (lastId - processedThere >= RecordType.WINDOW_BYTES) {
+        } else if (lastId - processedByPeer >= RecordType.WINDOW_BYTES) {
             return new Outcome.NotExecuted<>(
                     Reason.BUSY,
                     "the earlier messages to " + peer + " have not completed yet: wait for one of them, and try again");
@@ -243,7 +243,7 @@ final class PeerSession implements ReceivedMessage.Answers {
     // ---- the group's thread
 
     /** Whether a payload is worth its memory. Nothing else limits the replies that wait for a slow callback thread. */
-    private boolean keeps(Received header) {
+    private boolean shouldBuffer(Received header) {
         if (header.type() == RecordType.REPLY) {
             return header.length() <= largestBytes()
                     && requests.containsKey(header.id())
@@ -258,7 +258,7 @@ final class PeerSession implements ReceivedMessage.Answers {
     private void received(Received record) {
         if (!record.type().isAnswer()) {
             if (record.id() != lastIdReceived + RecordType.cost(record.length())
-                    || lastIdReceived - processedHere >= RecordType.WINDOW_BYTES) {
+                    || lastIdReceived - processedLocally >= RecordType.WINDOW_BYTES) {
                 throw new MalformedException("a message out of sequence, or beyond the window");
             }
             lastIdReceived = record.id();
@@ -365,7 +365,7 @@ final class PeerSession implements ReceivedMessage.Answers {
             return;
         }
         // The sender may take a reply as proof that there is room for its next request.
-        processedHere = record.id();
+        processedLocally = record.id();
         callReceiver(record);
         // Requests that are answered late, or never, must not close the sender's window.
         boolean isReportDue = record.id() - reportedHere >= REPORT_BYTES;
@@ -412,7 +412,7 @@ final class PeerSession implements ReceivedMessage.Answers {
 
     /** Receivers run in order, so any answer shows that the messages before it were processed. */
     private void complete(Received answer) {
-        processedThere = Math.max(processedThere, answer.id());
+        processedByPeer = Math.max(processedByPeer, answer.id());
         PendingCall<Void> message;
         while ((message = messages.peek()) != null && message.id <= answer.id()) {
             messages.poll();

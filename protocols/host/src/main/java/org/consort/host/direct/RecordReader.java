@@ -29,16 +29,16 @@ final class RecordReader {
 
     private static final List<RecordType> TYPES = List.of(RecordType.values());
 
-    private final Predicate<Received> keeps;
+    private final Predicate<Received> shouldBuffer;
     private final Consumer<Received> records;
     private final ByteBuffer header =
             ByteBuffer.allocate(RecordType.HEADER_BYTES + 0xff).order(ByteOrder.LITTLE_ENDIAN);
     private @Nullable Received current;
     private int filled;
 
-    /** @param keeps gets a record without its payload, and decides whether that is read or skipped */
-    RecordReader(Predicate<Received> keeps, Consumer<Received> records) {
-        this.keeps = keeps;
+    /** @param shouldBuffer gets a record without its payload, and decides whether that is read or skipped */
+    RecordReader(Predicate<Received> shouldBuffer, Consumer<Received> records) {
+        this.shouldBuffer = shouldBuffer;
         this.records = records;
     }
 
@@ -88,7 +88,7 @@ final class RecordReader {
         int length = fields.getInt(0, Integer.MAX_VALUE);
         long id = fields.getCounter();
         Received bare = new Received(TYPES.get(ordinal), id, fields.getRawText(subjectBytes), length, null);
-        current = keeps.test(bare) ? new Received(bare.type(), id, bare.subject(), length, allocate(length)) : bare;
+        current = shouldBuffer.test(bare) ? new Received(bare.type(), id, bare.subject(), length, allocate(length)) : bare;
         filled = 0;
     }
 

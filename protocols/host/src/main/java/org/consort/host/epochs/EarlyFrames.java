@@ -8,8 +8,8 @@ import org.consort.spi.Slab;
 public final class EarlyFrames {
 
     /** Receives a frame; the slab is borrowed. */
-    public interface Taker {
-        void take(FrameOrigin frame, Slab slab, int offset, int length);
+    public interface FrameConsumer {
+        void accept(FrameOrigin frame, Slab slab, int offset, int length);
     }
 
     private record Early(FrameOrigin frame, Slab slab, int offset, int length) {}
@@ -35,12 +35,12 @@ public final class EarlyFrames {
     /**
      * Passes on all frames in the order of their arrival; those that are still early come back through {@link #add}.
      */
-    public void replay(Taker to) {
+    public void replay(FrameConsumer to) {
         List<Early> waiting = List.copyOf(frames);
         frames.clear();
         bytes = 0;
         for (Early early : waiting) {
-            to.take(early.frame(), early.slab(), early.offset(), early.length());
+            to.accept(early.frame(), early.slab(), early.offset(), early.length());
             early.slab().release();
         }
     }

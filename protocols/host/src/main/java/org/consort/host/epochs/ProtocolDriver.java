@@ -161,8 +161,8 @@ public final class ProtocolDriver implements MembershipListener {
             while (protocol.accepts()) {
                 // A joiner gets only the log, so other messages are not limited.
                 boolean isLogged = level == Delivery.ATOMIC;
-                int mostBytes = isLogged ? pacer.allowedBytes(now) : Block.LIMIT_BYTES;
-                Optional<Block> block = mostBytes == 0 ? Optional.empty() : submissions.take(level, ordinal, mostBytes);
+                int maxBytes = isLogged ? pacer.allowedBytes(now) : Block.LIMIT_BYTES;
+                Optional<Block> block = maxBytes == 0 ? Optional.empty() : submissions.take(level, ordinal, maxBytes);
                 if (block.isEmpty()) {
                     break;
                 }

@@ -48,7 +48,7 @@ public final class Sponsor implements MembershipListener {
     private static final Logger LOG = LoggerFactory.getLogger(Sponsor.class);
     private static final int TRANSFER_LIMIT = 4;
     private static final int UNANSWERED_LIMIT = 64;
-    private static final int BREAKS_LIMIT = 64;
+    private static final int RESTARTS_LIMIT = 64;
 
     private final MemberContext context;
     private final GroupState state;
@@ -70,7 +70,7 @@ public final class Sponsor implements MembershipListener {
     private final Map<MemberId, JoinRequest> unanswered = new HashMap<>();
 
     /** How often joiners have fallen too far behind, by name. */
-    private final Map<String, Integer> breaks = new HashMap<>();
+    private final Map<String, Integer> restarts = new HashMap<>();
 
     public Sponsor(
             MemberContext context,
@@ -205,7 +205,7 @@ public final class Sponsor implements MembershipListener {
                 && !present.isCatchUp
                 && present.stream.confirmed() == 0
                 && !present.stream.isBroken()
-                && present.suits(request.position())) {
+                && present.canServe(request.position())) {
             // It asked again before it had the first answer: the transfer need not start again.
             present.heardNanos = nowNanos;
             return;
@@ -222,7 +222,7 @@ public final class Sponsor implements MembershipListener {
                 this::wroteState,
                 to,
                 context.environment().random(),
-                breaks.getOrDefault(to.name(), 0),
+                restarts.getOrDefault(to.name(), 0),
                 nowNanos);
         transfers.put(to.id(), outgoing);
         return outgoing;
@@ -349,7 +349,7 @@ public final class Sponsor implements MembershipListener {
     private void arrived(MemberId joiner) {
         if (transfers.containsKey(joiner) && state.view().contains(joiner)) {
             LOG.info("group={} joiner={} transfer=done", context.name(), joiner);
-            breaks.remove(joiner.name());
+            restarts.remove(joiner.name());
             end(joiner);
         }
     }
@@ -438,14 +438,14 @@ public final class Sponsor implements MembershipListener {
     }
 
     private void countRestart(MemberId id, StateSender outgoing) {
-        if (breaks.size() > UNANSWERED_LIMIT) {
-            breaks.clear();
+        if (restarts.size() > UNANSWERED_LIMIT) {
+            restarts.clear();
         }
         if (outgoing.stream.snapshot().hasDiskFailed()) {
             // After a break, the writer would not wait for the joiner, and so would need the disk again.
-            breaks.remove(id.name());
+            restarts.remove(id.name());
         } else if (outgoing.stream.isBroken()) {
-            breaks.merge(id.name(), 1, (before, one) -> Math.min(BREAKS_LIMIT, before + one));
+            restarts.merge(id.name(), 1, (before, one) -> Math.min(RESTARTS_LIMIT, before + one));
         }
     }
 

@@ -84,7 +84,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     private @Nullable Runnable restart;
 
     private boolean closed;
-    private boolean saidReady;
+    private boolean hasSentReady;
     private boolean isWakeUpQueued;
     private long readySinceNanos = Long.MAX_VALUE;
 
@@ -117,7 +117,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     /** The transfer begins. */
     public void begin(ByteReader in) {
         long number = in.getLong();
-        long windowBytes = in.getLong(HostSettings.LEAST_WINDOW_BYTES, HostSettings.MOST_WINDOW_BYTES);
+        long windowBytes = in.getLong(HostSettings.MIN_WINDOW_BYTES, HostSettings.MAX_WINDOW_BYTES);
         boolean hasNoSnapshot = in.getFlag();
         in.atEnd();
         heardNanos = context.now();
@@ -175,7 +175,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     }
 
     private void failed(String why) {
-        abort(() -> joiner.restart(why, saidReady));
+        abort(() -> joiner.restart(why, hasSentReady));
     }
 
     /**
@@ -302,7 +302,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
      * node is a member. But the group does not wait for a joiner that it may have admitted already.
      */
     private boolean waitsForCallbacks() {
-        return !saidReady && !joiner.isCatchingUp() && callbacks.lag();
+        return !hasSentReady && !joiner.isCatchingUp() && callbacks.lag();
     }
 
     private void callbacksDone() {
@@ -354,7 +354,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
 
     /** A protocol frame arrived before this member's machine started: another member is ahead of the sponsor. */
     public void early(FrameOrigin frame, Slab slab, int offset, int length) {
-        if (!saidReady) {
+        if (!hasSentReady) {
             return;
         }
         if (!early.add(frame, slab, offset, length)) {
@@ -383,7 +383,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             // If the sponsor gave up before the transfer began, it answers this with ENDED.
             credit(Credit.NONE);
         }
-        if (head.isPresent() && !saidReady && !callbacks.caughtUp()) {
+        if (head.isPresent() && !hasSentReady && !callbacks.caughtUp()) {
             progressNanos = nowNanos;
             callbacks.warnIfBlocked(nowNanos);
             context.explain("catching up with the group: waiting for the application's callbacks on this node");
@@ -392,7 +392,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
                 && !joiner.isCatchingUp()
                 && state.view().member(context.self().name()).isEmpty()) {
             // This node's own state has a view with its earlier incarnation, until the missed entries are applied.
-            approach(from, nowNanos);
+            connectAndReportReady(from, nowNanos);
         }
         checkProgress(nowNanos);
     }
@@ -414,7 +414,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         }
         long limitNanos = (RESTART_FACTOR << Math.min(DOUBLINGS_LIMIT, joiner.stalls())) * silenceLimitNanos;
         if (nowNanos - progressNanos > limitNanos) {
-            abort(() -> joiner.stalled(sponsor, saidReady));
+            abort(() -> joiner.stalled(sponsor, hasSentReady));
         } else if (!reportedStall && nowNanos - progressNanos > REPORT_FACTOR * silenceLimitNanos) {
             reportedStall = true;
             String why = "the state transfer from " + sponsor + " has stalled after " + received
@@ -426,7 +426,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     }
 
     /** Links with all members, and tells the sponsor when this node is ready. */
-    private void approach(ChunkReceiver from, long nowNanos) {
+    private void connectAndReportReady(ChunkReceiver from, long nowNanos) {
         List<String> missing = new ArrayList<>();
         for (Member member : state.findView().orElseThrow().members()) {
             Peer peer =
@@ -454,7 +454,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             long least = Long.highestOneBit(from.lagBytes()) >> 10;
             context.explain("catching up with the group: at least " + least + " KiB of the log behind");
         } else if (joiner.prepareAdmission()) {
-            saidReady = true;
+            hasSentReady = true;
 
             context.explain("caught up and connected; waiting for a view that includes this node");
             sender.send(sponsor, FrameKind.READY, new ByteWriter().putLong(transfer), nowNanos);

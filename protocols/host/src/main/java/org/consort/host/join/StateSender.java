@@ -149,7 +149,7 @@ final class StateSender {
     }
 
     /** Whether a joiner at this position can use the stream. */
-    boolean suits(LogPosition position) {
+    boolean canServe(LogPosition position) {
         return !after.exists() || after.equals(position);
     }
 
@@ -226,6 +226,6 @@ final class StateSender {
             announce();
         }
         stream.pump();
-        stream.remind();
+        stream.sendTailProbe();
     }
 }

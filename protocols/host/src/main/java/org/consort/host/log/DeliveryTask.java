@@ -125,11 +125,11 @@ public final class DeliveryTask implements Runnable {
     public void run() {
         for (int i = 0; i < messageCount; i += 3) {
             int length = messages[i + 2];
-            hand(messages[i], ByteBuffer.wrap(copy, messages[i + 1], Math.abs(length)), length < 0);
+            deliverMessage(messages[i], ByteBuffer.wrap(copy, messages[i + 1], Math.abs(length)), length < 0);
         }
         byte[] whole = large;
         if (whole != null) {
-            hand(largeAt, ByteBuffer.wrap(whole), largeOnce);
+            deliverMessage(largeAt, ByteBuffer.wrap(whole), largeOnce);
         }
         for (int i = 0; i < futures.length; i++) {
             Submission<?> future = futures[i];
@@ -149,7 +149,7 @@ public final class DeliveryTask implements Runnable {
         }
     }
 
-    private void hand(int position, ByteBuffer payload, boolean once) {
+    private void deliverMessage(int position, ByteBuffer payload, boolean once) {
         Optional<String> id = once ? Optional.of(id(payload)) : Optional.empty();
         Message message =
                 new Message(sender, level, receipt(position), payload.slice().asReadOnlyBuffer(), id);

@@ -46,7 +46,7 @@ public final class GroupSnapshot {
      * @param lastIndex the last entry that the state contains
      * @param stack that the group runs on
      * @param view the group's
-     * @param vote how far a change of the stack has come, as bytes
+     * @param vote the state of the vote on a stack change, as bytes
      * @param duplicates the version levels, the tables that detect duplicates, and the lineage, as bytes
      * @param partials large messages that are incomplete
      */
@@ -200,7 +200,7 @@ public final class GroupSnapshot {
             StateMachineLookup.Model model = models.all().stream()
                     .filter(candidate -> candidate.name().equals(name))
                     .findFirst()
-                    .orElseThrow(() -> new IOException(VersionLevels.lacks(name)));
+                    .orElseThrow(() -> new IOException(VersionLevels.missingModelReason(name)));
             model.machine().restore(part);
         });
     }

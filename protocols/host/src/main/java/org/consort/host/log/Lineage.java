@@ -145,7 +145,6 @@ public final class Lineage {
         return z ^ (z >>> 31);
     }
 
-    /** Appends it. */
     public void write(ByteWriter out) {
         out.putLong(origin).putLong(entries).putLong(number).putLong(minorities).putLong(history);
         for (long digest : digests) {

@@ -26,7 +26,7 @@ public final class LogEntry implements Entry {
         epoch = inEpoch;
     }
 
-    /** Points this object at an entry. */
+    /** Points this flyweight at an entry. */
     public LogEntry at(long entryIndex, Slab in, int payloadOffset, int payloadLength) {
         index = entryIndex;
         slab = in;

@@ -48,7 +48,7 @@ public final class StateMachineLookup {
     private volatile Model[] byTarget;
 
     private volatile Map<String, WireVersion> versions;
-    private volatile Optional<String> lacked = Optional.empty();
+    private volatile Optional<String> missingModel = Optional.empty();
 
     public StateMachineLookup(List<Model> all) {
         this.byTarget = all.toArray(new Model[0]);
@@ -69,15 +69,15 @@ public final class StateMachineLookup {
     /** Returns the reason if these machines must not apply a log with these levels. Any thread. */
     public Optional<String> check(VersionLevels levels) {
         Map<String, WireVersion> installed = versions;
-        lacked = levels.all().keySet().stream()
+        missingModel = levels.all().keySet().stream()
                 .filter(name -> !installed.containsKey(name))
                 .min(Comparator.naturalOrder());
         return levels.refusal(installed);
     }
 
     /** A model that was missing at the last {@link #check}. Any thread. */
-    public Optional<String> lacked() {
-        return lacked;
+    public Optional<String> missingModel() {
+        return missingModel;
     }
 
     void levelsChanged(VersionLevels levels, Predicate<String> isRecipient) {

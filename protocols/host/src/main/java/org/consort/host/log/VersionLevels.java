@@ -26,7 +26,7 @@ public final class VersionLevels {
     private static final int ENTRY_LIMIT_BYTES = 1 << 15;
 
     /**
-     * What a member supports. One that has announced nothing supports just the present levels.
+     * The versions that a member supports. One that has announced nothing supports just the present levels.
      *
      * @param operators the members that it allows to raise the levels
      */
@@ -78,7 +78,7 @@ public final class VersionLevels {
     }
 
     /** The reason that keeps a node without this model out of the group. */
-    public static String lacks(String model) {
+    public static String missingModelReason(String model) {
         return "the group has model '" + model
                 + "', which this node does not have: install it, and add it to the setting 'abstractions' if that is set";
     }
@@ -104,7 +104,7 @@ public final class VersionLevels {
         for (var level : new TreeMap<>(levels).entrySet()) {
             WireVersion wire = installed.get(level.getKey());
             if (wire == null) {
-                return Optional.of(lacks(level.getKey()));
+                return Optional.of(missingModelReason(level.getKey()));
             }
             ModuleVersion own = new ModuleVersion(level.getKey(), wire);
             Optional<String> refusal = own.mismatch("this node's module", level.getValue())
@@ -171,7 +171,6 @@ public final class VersionLevels {
         announced.keySet().removeIf(member -> !view.contains(member));
     }
 
-    /** Appends it. */
     public void write(ByteWriter out) {
         writeVersions(out, levels)
                 .putList(announced.entrySet(), (to, each) -> each.getValue().write(to.putId(each.getKey())));

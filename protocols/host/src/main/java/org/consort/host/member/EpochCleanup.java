@@ -65,7 +65,7 @@ final class EpochCleanup implements MembershipListener {
         if (awaited) {
             // The old version of the protocol is released. What it wrote stays until the next version's log has begun
             // on disk.
-            storage.leaveOlder();
+            storage.closeOlder();
             protocolUpdate.tick(context.now());
             return;
         }
@@ -86,6 +86,6 @@ final class EpochCleanup implements MembershipListener {
         }
         epochs.closeRetired();
         recovery.retire();
-        storage.leaveOlder();
+        storage.closeOlder();
     }
 }

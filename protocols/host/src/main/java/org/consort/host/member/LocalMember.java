@@ -362,7 +362,7 @@ public final class LocalMember {
         frames.fromPeer(FrameKind.SLOW, (from, in, now) -> backpressure.notice(from, in.getByte() != 0, now));
         frames.fromPeer(FrameKind.THROTTLE, backpressure::writesLimited);
         frames.fromPeer(FrameKind.MEMBER_REPORT, (from, in, now) -> statistics.heard(from, MemberReport.read(in), now));
-        frames.fromPeer(FrameKind.FAILURE, (from, in, now) -> statistics.heardFailure(from, in.getText()));
+        frames.fromPeer(FrameKind.FAILURE, (from, in, now) -> statistics.onFailureReport(from, in.getText()));
         frames.fromPeer(FrameKind.VOTERS, voterChanges::heard);
         frames.fromPeer(FrameKind.FORCE, (from, in, now) -> forcedChange.heard(from, ForceFrame.read(in)));
         frames.fromPeer(FrameKind.YIELD_ASK, (from, in, now) -> merge.onYieldRequest(from, Heartbeat.read(in), now));
@@ -582,7 +582,7 @@ public final class LocalMember {
     /** Decides what the next incarnation may do with the state that this node has. */
     private void retainState(End end) {
         if (applier.isApplying()
-                && state.machines().lacked().isPresent()
+                && state.machines().missingModel().isPresent()
                 && state.retained().isResumed()) {
             // The machines have taken it over, and have stopped in the middle of a block.
             state.retained().discard();
@@ -606,7 +606,7 @@ public final class LocalMember {
     /** The last step: the group may start the next incarnation from then on. */
     private void stopModels(End end, String why, List<String> addresses, long now) {
         try {
-            owner.models().setLacked(end == End.FAILED ? state.machines().lacked() : Optional.empty());
+            owner.models().setMissingModel(end == End.FAILED ? state.machines().missingModel() : Optional.empty());
             state.machines().stop();
             modelUpdates.close();
         } catch (Exception | Error e) {
@@ -650,7 +650,7 @@ public final class LocalMember {
 
     /** A protocol's bug may strike all members at once, so the state has to outlive the member. */
     private End failed() {
-        if (hasSponsor() && applier.isApplying() && state.machines().lacked().isPresent()) {
+        if (hasSponsor() && applier.isApplying() && state.machines().missingModel().isPresent()) {
             // The group has added a model during the transfer, and refuses this node until it has that too.
             return End.RENEWED;
         }

@@ -80,7 +80,7 @@ public final class MemberChannelHandler implements ChannelHandler {
         } catch (Exception | Error e) {
             LOG.error(
                     "CONSORT-H106 group={} member={} failed to start",
-                    host.asked().name(),
+                    host.requestedSettings().name(),
                     self,
                     e);
             channel.close();

@@ -48,9 +48,9 @@ final class MemberStatistics implements MembershipListener {
     private final SilenceDetector silence;
     private final ResponseTimeout response;
     private final Epochs epochs;
-    private final Map<MemberId, Heard> heard = new HashMap<>();
+    private final Map<MemberId, ReceivedReport> heard = new HashMap<>();
     private final Map<MemberId, String> gone = new LinkedHashMap<>();
-    private volatile Map<String, String> shown = Map.of();
+    private volatile Map<String, String> published = Map.of();
     private volatile boolean hasLastCopy;
     private MemberReport.Capacity reported;
     private long windowBytes;
@@ -64,7 +64,7 @@ final class MemberStatistics implements MembershipListener {
      * @param behind how many more entries this member had delivered; negative if it had delivered fewer
      * @param roundTripNanos how long a frame and its answer take; 0 if not known yet
      */
-    private record Heard(MemberReport report, long atNanos, long behind, long roundTripNanos) {}
+    private record ReceivedReport(MemberReport report, long atNanos, long behind, long roundTripNanos) {}
 
     MemberStatistics(
             MemberContext context,
@@ -115,7 +115,7 @@ final class MemberStatistics implements MembershipListener {
                 .sum();
         for (Peer peer : peers.members()) {
             if (peer.isOutboundUp()) {
-                Heard last = heard.get(peer.id);
+                ReceivedReport last = heard.get(peer.id);
                 long echo = last == null ? 0 : last.report().clock() + nowNanos - last.atNanos();
                 sender.send(
                         peer.id, FrameKind.MEMBER_REPORT, own(nowNanos, echo).write(new ByteWriter()), nowNanos);
@@ -145,7 +145,7 @@ final class MemberStatistics implements MembershipListener {
         if (from.isMember()) {
             context.memory().reported(from.id.name(), report.capacity());
         }
-        heard.put(from.id, new Heard(report, nowNanos, state.lastIndex() - report.index(), roundTrip));
+        heard.put(from.id, new ReceivedReport(report, nowNanos, state.lastIndex() - report.index(), roundTrip));
     }
 
     /** This member has failed. Without the reason, the others would only see a crash. */
@@ -159,7 +159,7 @@ final class MemberStatistics implements MembershipListener {
     }
 
     /** Another member has sent the reason of its failure. */
-    void heardFailure(Peer from, String why) {
+    void onFailureReport(Peer from, String why) {
         if (from.isMember() || from.wasMember()) {
             LOG.warn("CONSORT-H111 group={} member={} has failed: {}", context.name(), from.id, oneLine(why));
         }
@@ -186,7 +186,7 @@ final class MemberStatistics implements MembershipListener {
         for (Peer peer : peers.all()) {
             if (peer.wasMember() && !peer.isMember()) {
                 gone.remove(peer.id);
-                gone.put(peer.id, whyGone(peer));
+                gone.put(peer.id, departureReason(peer));
             }
         }
         while (gone.size() > REMEMBERED) {
@@ -204,13 +204,13 @@ final class MemberStatistics implements MembershipListener {
         }
         all.put("response.timeout.ms", String.valueOf(response.ownNanos() / 1_000_000));
         hasLastCopy = state.hasLastCopy();
-        shown = all;
+        published = all;
     }
 
     /**
      * A member that leaves gracefully says goodbye on its links, so that its closed port is not evidence of a crash.
      */
-    private static String whyGone(Peer peer) {
+    private static String departureReason(Peer peer) {
         if (peer.isEjected()) {
             return "ejected";
         }
@@ -220,7 +220,7 @@ final class MemberStatistics implements MembershipListener {
         return peer.hasDeparted() ? "silent" : "left";
     }
 
-    private void put(Map<String, String> all, Peer peer, @Nullable Heard last, long ahead) {
+    private void put(Map<String, String> all, Peer peer, @Nullable ReceivedReport last, long ahead) {
         all.put(name(peer.id, "link.to"), peer.isOutboundUp() ? "up" : "down");
         all.put(name(peer.id, "link.from"), peer.isInboundUp() ? "up" : "down");
         all.put(name(peer.id, "suspected"), String.valueOf(detector.suspects(peer, context.now())));
@@ -249,7 +249,7 @@ final class MemberStatistics implements MembershipListener {
 
     /** Any thread. */
     void describe(Map<String, String> into) {
-        into.putAll(shown);
+        into.putAll(published);
     }
 
     /** Any thread. */

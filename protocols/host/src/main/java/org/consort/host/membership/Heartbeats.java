@@ -21,7 +21,7 @@ import org.consort.spi.ByteWriter;
 /** Sends heartbeats to all nodes that this member is linked with, unless other frames already show that it is alive. Group's thread. */
 public final class Heartbeats implements MembershipListener {
 
-    private static final int SAID_FACTOR = 5;
+    private static final int MEMBER_INTERVAL_FACTOR = 5;
 
     private final MemberContext context;
     private final GroupState state;
@@ -53,7 +53,7 @@ public final class Heartbeats implements MembershipListener {
             // member now and then.
             boolean silent = nowNanos - peer.lastSentNanos() >= intervalNanos;
             boolean unsaid =
-                    nowNanos - peer.lastHeartbeatNanos() >= (peer.isMember() ? SAID_FACTOR : 1) * intervalNanos;
+                    nowNanos - peer.lastHeartbeatNanos() >= (peer.isMember() ? MEMBER_INTERVAL_FACTOR : 1) * intervalNanos;
             if (peer.isOutboundUp() && (peer.isMember() && silent || unsaid)) {
                 peer.heartbeatSent(nowNanos);
                 if (peer.hasDeparted() || peer.isSuspected()) {

@@ -198,7 +198,7 @@ public final class PartitionMerge implements MembershipListener {
     /** Names a side: its line, or if that is this member's own, the line and the oldest member. */
     private long side(Heartbeat theirs) {
         return theirs.line() == state.view().line()
-                ? theirs.line() ^ ~(long) theirs.side().eldest()
+                ? theirs.line() ^ ~(long) theirs.side().oldest()
                 : theirs.line();
     }
 

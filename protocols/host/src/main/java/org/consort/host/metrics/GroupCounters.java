@@ -126,13 +126,13 @@ public final class GroupCounters {
 
     /** A block was delivered here. Group's thread. */
     public void delivered(int entries, int bytes) {
-        more(Count.BLOCKS, 1);
-        more(Count.ENTRIES, entries);
-        more(Count.BYTES, bytes);
+        addAsSingleWriter(Count.BLOCKS, 1);
+        addAsSingleWriter(Count.ENTRIES, entries);
+        addAsSingleWriter(Count.BYTES, bytes);
     }
 
     /** For values that one thread alone writes: no locked instruction. */
-    private void more(Count count, long by) {
+    private void addAsSingleWriter(Count count, long by) {
         values.setRelease(count.ordinal(), values.getPlain(count.ordinal()) + by);
     }
 

@@ -25,7 +25,7 @@ public final class GroupModels {
     private final Settings settings;
     private final Group group;
     private volatile Runnable onChange = () -> {};
-    private volatile Optional<String> lacked = Optional.empty();
+    private volatile Optional<String> missingModel = Optional.empty();
 
     private GroupModels(Settings settings, Group group) {
         this.settings = settings;
@@ -50,7 +50,7 @@ public final class GroupModels {
      */
     public ModelSlot install(ModelFactory factory) {
         Optional<ModelSlot> earlier = slot(factory.name());
-        if (earlier.isPresent() && earlier.get().suits(factory)) {
+        if (earlier.isPresent() && earlier.get().isCompatibleWith(factory)) {
             earlier.get().enter(factory);
             earlier.get().serve();
             return earlier.get();
@@ -67,12 +67,12 @@ public final class GroupModels {
     }
 
     /** The model that the last member to end has found in a log or a snapshot, and did not have. */
-    public Optional<String> lacked() {
-        return lacked;
+    public Optional<String> missingModel() {
+        return missingModel;
     }
 
-    public void setLacked(Optional<String> model) {
-        lacked = model;
+    public void setMissingModel(Optional<String> model) {
+        missingModel = model;
     }
 
     void changed() {

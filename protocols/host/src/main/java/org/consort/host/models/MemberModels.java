@@ -168,7 +168,7 @@ public final class MemberModels {
 
     /** Runs the timers that are due. */
     public void deadline(long nowNanos) {
-        timers.ring(
+        timers.fireDue(
                 nowNanos,
                 (slot, token) -> applier.models().alarm(models.slot(slot).target(), token));
     }

@@ -110,7 +110,7 @@ public final class ModelSlot {
     }
 
     /** Whether another version can take over: its API must have exactly the type that users hold. */
-    public boolean suits(ModelFactory next) {
+    public boolean isCompatibleWith(ModelFactory next) {
         return next.name().equals(name) && next.type().equals(type);
     }
 

@@ -34,7 +34,7 @@ public final class ProtocolGuard {
     private long sampledCrossings;
     private long sampledProgress;
 
-    /** @param onFailure hears of each exception that comes out of a running protocol, before it is rethrown */
+    /** @param onFailure receives each exception that comes out of a running protocol, before it is rethrown */
     public ProtocolGuard(BiConsumer<ProtocolFactory, Throwable> onFailure) {
         this.onFailure = onFailure;
     }
@@ -124,7 +124,7 @@ public final class ProtocolGuard {
     }
 
     /**
-     * Stops the thread for ever when it next leaves a protocol. Watchdog.
+     * Stops the thread forever when it next leaves a protocol. Watchdog.
      *
      * @return true if it is in one now. The caller then owns the member
      */

@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A channel whose thread may differ from the member's. Then frames and events in both directions are copied and handed over as tasks, so that
- * two threads never share a slab; both directions are bounded. While the member is on the channel's thread, from {@link #arrive} to {@link
- * #part}, everything is passed on directly.
+ * two threads never share a slab; both directions are bounded. While the member is on the channel's thread, from {@link #enterThread} to {@link
+ * #leaveThread}, everything is passed on directly.
  *
  * <p>Called on the member's thread; {@link CrossThreadHandler} is its other half.
  */
@@ -23,26 +23,26 @@ public final class CrossThreadChannel implements Channel {
 
     private static final Logger LOG = LoggerFactory.getLogger(CrossThreadChannel.class);
 
-    private final Channel real;
+    private final Channel delegate;
     private final CrossThreadHandler handler;
     private boolean direct;
     /** Runs the member's calls on the channel's thread. Created with the first call that has to cross. */
     private @Nullable MemberExecutor calls;
 
     /** @param direct whether the member is on the channel's thread */
-    public CrossThreadChannel(Channel real, CrossThreadHandler handler, boolean direct) {
-        this.real = real;
+    public CrossThreadChannel(Channel delegate, CrossThreadHandler handler, boolean direct) {
+        this.delegate = delegate;
         this.handler = handler;
         this.direct = direct;
     }
 
     /** The member is on this channel's thread now. Its calls that still wait run first, so that no later frame overtakes them. */
-    public void arrive() {
+    public void enterThread() {
         if (calls != null) {
             calls.runWaiting();
         }
         direct = true;
-        handler.arrive();
+        handler.enterThread();
     }
 
     /**
@@ -51,25 +51,25 @@ public final class CrossThreadChannel implements Channel {
      *
      * @return completes on this thread when the two threads no longer share anything
      */
-    public CompletableFuture<Void> part(MemberExecutor executor) {
+    public CompletableFuture<Void> leaveThread(MemberExecutor executor) {
         direct = false;
-        handler.part(executor);
-        return real.releaseSlabs();
+        handler.leaveThread(executor);
+        return delegate.releaseSlabs();
     }
 
     @Override
     public GroupThread thread() {
-        return real.thread();
+        return delegate.thread();
     }
 
-    private void there(Runnable task) {
+    private void runOnChannelThread(Runnable task) {
         if (direct) {
             task.run();
             return;
         }
         try {
             if (calls == null) {
-                calls = new MemberExecutor(real.thread(), Runnable::run);
+                calls = new MemberExecutor(delegate.thread(), Runnable::run);
             }
             calls.execute(task);
         } catch (RejectedExecutionException e) {
@@ -79,34 +79,34 @@ public final class CrossThreadChannel implements Channel {
 
     @Override
     public void connect(MemberId peer, String address) {
-        there(() -> real.connect(peer, address));
+        runOnChannelThread(() -> delegate.connect(peer, address));
     }
 
     @Override
     public void greet(String address) {
-        there(() -> real.greet(address));
+        runOnChannelThread(() -> delegate.greet(address));
     }
 
     @Override
     public void disconnect(MemberId peer) {
         handler.queues.remove(peer);
-        there(() -> {
+        runOnChannelThread(() -> {
             handler.forget(peer);
-            real.disconnect(peer);
+            delegate.disconnect(peer);
         });
     }
 
     @Override
     public Offer offer(MemberId to, Frame frame) {
         if (direct) {
-            return handler.hasQueuedFrames(to) ? Offer.BUSY : real.offer(to, frame);
+            return handler.hasQueuedFrames(to) ? Offer.BUSY : delegate.offer(to, frame);
         }
         CrossThreadHandler.LinkQueue queue = handler.queues.get(to);
         if (queue == null) {
             return Offer.UNREACHABLE;
         }
         if (!queue.hasRoom()) {
-            queue.choked = true;
+            queue.isFull = true;
             // The queue may have got room just before this flag was visible.
             if (!queue.hasRoom()) {
                 return Offer.BUSY;
@@ -115,19 +115,19 @@ public final class CrossThreadChannel implements Channel {
         ByteBuffer copy = ByteBuffer.allocate(frame.length());
         frame.writeTo(copy);
         queue.waitingBytes.addAndGet(copy.capacity());
-        there(() -> handler.send(to, new CrossThreadHandler.QueuedFrame(queue, copy)));
+        runOnChannelThread(() -> handler.send(to, new CrossThreadHandler.QueuedFrame(queue, copy)));
         return Offer.ACCEPTED;
     }
 
     @Override
     public void cut(MemberId peer, String why) {
-        there(() -> real.cut(peer, why));
+        runOnChannelThread(() -> delegate.cut(peer, why));
     }
 
     @Override
     public boolean isWritable(MemberId to) {
         if (direct) {
-            return !handler.hasQueuedFrames(to) && real.isWritable(to);
+            return !handler.hasQueuedFrames(to) && delegate.isWritable(to);
         }
         CrossThreadHandler.LinkQueue queue = handler.queues.get(to);
         return queue != null && queue.hasRoom();
@@ -135,17 +135,17 @@ public final class CrossThreadChannel implements Channel {
 
     @Override
     public Optional<byte[]> crashReport(byte[] content) {
-        return real.crashReport(content);
+        return delegate.crashReport(content);
     }
 
     @Override
     public void close() {
         handler.queues.clear();
-        there(real::close);
+        runOnChannelThread(delegate::close);
     }
 
     @Override
     public CompletableFuture<Void> releaseSlabs() {
-        return real.releaseSlabs();
+        return delegate.releaseSlabs();
     }
 }

@@ -41,7 +41,7 @@ public final class CrossThreadHandler implements ChannelHandler {
     static final class LinkQueue {
         final AtomicLong waitingBytes = new AtomicLong();
         final long number;
-        volatile boolean choked;
+        volatile boolean isFull;
 
         LinkQueue(long number) {
             this.number = number;
@@ -60,7 +60,7 @@ public final class CrossThreadHandler implements ChannelHandler {
 
     private final ChannelHandler handler;
     private final Map<MemberId, Long> numbers = new HashMap<>();
-    private final Map<MemberId, ArrayDeque<QueuedFrame>> owed = new HashMap<>();
+    private final Map<MemberId, ArrayDeque<QueuedFrame>> pendingFrames = new HashMap<>();
     private final AtomicLong handedBytes = new AtomicLong();
     private final Frame frame = new Frame();
     private @Nullable MemberExecutor executor;
@@ -84,18 +84,18 @@ public final class CrossThreadHandler implements ChannelHandler {
     }
 
     /** The member is on this thread from now on, and has processed everything that was handed over. */
-    void arrive() {
+    void enterThread() {
         executor = null;
     }
 
     /** The member leaves this thread. */
-    void part(MemberExecutor to) {
+    void leaveThread(MemberExecutor to) {
         executor = to;
         queues.clear();
         numbers.forEach((peer, number) -> queues.put(peer, new LinkQueue(number)));
     }
 
-    private void hand(Runnable call) {
+    private void dispatch(Runnable call) {
         MemberExecutor to = executor;
         if (to == null) {
             call.run();
@@ -112,15 +112,15 @@ public final class CrossThreadHandler implements ChannelHandler {
     public void opened(Channel channel) {
         real = channel;
         CrossThreadChannel far = new CrossThreadChannel(channel, this, executor == null);
-        hand(() -> handler.opened(far));
+        dispatch(() -> handler.opened(far));
     }
 
     @Override
     public void linkUp(MemberId peer) {
         long number = ++lastNumber;
         numbers.put(peer, number);
-        owed.remove(peer);
-        hand(() -> {
+        pendingFrames.remove(peer);
+        dispatch(() -> {
             queues.put(peer, new LinkQueue(number));
             handler.linkUp(peer);
         });
@@ -132,7 +132,7 @@ public final class CrossThreadHandler implements ChannelHandler {
         if (executor == null) {
             broke(peer, why);
         } else {
-            hand(() -> broke(peer, why));
+            dispatch(() -> broke(peer, why));
         }
     }
 
@@ -144,12 +144,12 @@ public final class CrossThreadHandler implements ChannelHandler {
     /** Sends nothing to a peer until a link to it is up again. */
     void forget(MemberId peer) {
         numbers.remove(peer);
-        owed.remove(peer);
+        pendingFrames.remove(peer);
     }
 
     @Override
     public void inboundUp(MemberId peer) {
-        hand(() -> handler.inboundUp(peer));
+        dispatch(() -> handler.inboundUp(peer));
     }
 
     @Override
@@ -157,7 +157,7 @@ public final class CrossThreadHandler implements ChannelHandler {
         if (executor == null) {
             handler.inboundDown(peer, why);
         } else {
-            hand(() -> handler.inboundDown(peer, why));
+            dispatch(() -> handler.inboundDown(peer, why));
         }
     }
 
@@ -169,7 +169,7 @@ public final class CrossThreadHandler implements ChannelHandler {
         } else if (handedBytes.addAndGet(length) <= HANDED_LIMIT_BYTES) {
             ByteBuffer copy =
                     ByteBuffer.allocate(length).put(slab.slice(offset, length)).flip();
-            hand(() -> handed(from, copy));
+            dispatch(() -> handed(from, copy));
         } else if (!overrun) {
             // A missing frame breaks the order, so nothing may follow it.
             overrun = true;
@@ -200,14 +200,14 @@ public final class CrossThreadHandler implements ChannelHandler {
 
     @Override
     public void writable(MemberId peer) {
-        ArrayDeque<QueuedFrame> waiting = owed.get(peer);
+        ArrayDeque<QueuedFrame> waiting = pendingFrames.get(peer);
         while (waiting != null && !waiting.isEmpty()) {
             if (offer(peer, waiting.peek()) == Channel.Offer.BUSY) {
                 return;
             }
             frameSent(peer, waiting.remove());
         }
-        owed.remove(peer);
+        pendingFrames.remove(peer);
         if (executor == null) {
             handler.writable(peer);
         }
@@ -215,7 +215,7 @@ public final class CrossThreadHandler implements ChannelHandler {
 
     /** True if frames for a peer are waiting that were handed over before the member came to this thread. */
     boolean hasQueuedFrames(MemberId peer) {
-        return !owed.isEmpty() && owed.containsKey(peer);
+        return !pendingFrames.isEmpty() && pendingFrames.containsKey(peer);
     }
 
     /** Sends a frame that the member has handed over. */
@@ -224,8 +224,8 @@ public final class CrossThreadHandler implements ChannelHandler {
         if (number == null || number != queued.queue().number) {
             return;
         }
-        if (owed.containsKey(to) || offer(to, queued) == Channel.Offer.BUSY) {
-            owed.computeIfAbsent(to, none -> new ArrayDeque<>()).add(queued);
+        if (pendingFrames.containsKey(to) || offer(to, queued) == Channel.Offer.BUSY) {
+            pendingFrames.computeIfAbsent(to, none -> new ArrayDeque<>()).add(queued);
         } else {
             frameSent(to, queued);
         }
@@ -247,9 +247,9 @@ public final class CrossThreadHandler implements ChannelHandler {
     private void frameSent(MemberId to, QueuedFrame queued) {
         LinkQueue queue = queued.queue();
         long left = queue.waitingBytes.addAndGet(-queued.bytes().capacity());
-        if (queue.choked && left < LINK_LIMIT_BYTES / 2) {
-            queue.choked = false;
-            hand(() -> handler.writable(to));
+        if (queue.isFull && left < LINK_LIMIT_BYTES / 2) {
+            queue.isFull = false;
+            dispatch(() -> handler.writable(to));
         }
     }
 
@@ -258,7 +258,7 @@ public final class CrossThreadHandler implements ChannelHandler {
         if (executor == null) {
             handler.crashed(peer, evidence);
         } else {
-            hand(() -> handler.crashed(peer, evidence));
+            dispatch(() -> handler.crashed(peer, evidence));
         }
     }
 
@@ -267,23 +267,23 @@ public final class CrossThreadHandler implements ChannelHandler {
         if (executor == null) {
             handler.reported(peer, content);
         } else {
-            hand(() -> handler.reported(peer, content));
+            dispatch(() -> handler.reported(peer, content));
         }
     }
 
     @Override
     public void greeted(String address, MemberId peer) {
-        hand(() -> handler.greeted(address, peer));
+        dispatch(() -> handler.greeted(address, peer));
     }
 
     @Override
     public void refused(String address, ConnectFailure refusal, String why) {
-        hand(() -> handler.refused(address, refusal, why));
+        dispatch(() -> handler.refused(address, refusal, why));
     }
 
     @Override
     public void deadline(long nowNanos) {
-        hand(() -> handler.deadline(nowNanos));
+        dispatch(() -> handler.deadline(nowNanos));
     }
 
     /** Not handed over, because the member's thread may be the lost one. */

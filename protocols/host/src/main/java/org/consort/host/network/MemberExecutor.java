@@ -135,12 +135,12 @@ public final class MemberExecutor {
     }
 
     /** Runs all waiting tasks, then this one: what was handed over as a task comes before what is passed on directly from now on. */
-    public void arrive(Runnable arrival) {
+    public void drainThenRun(Runnable arrival) {
         if (runWaiting()) {
             turnEnd = () -> {};
             arrival.run();
         } else {
-            execute(() -> arrive(arrival));
+            execute(() -> drainThenRun(arrival));
         }
     }
 
@@ -158,7 +158,7 @@ public final class MemberExecutor {
      */
     public void moveTo(GroupThread next, Runnable arrival) {
         GroupThread before = thread;
-        Runnable arriving = () -> arrive(arrival);
+        Runnable arriving = () -> drainThenRun(arrival);
         tasks.add(arriving);
         follow(next);
         thread = next;

@@ -45,7 +45,7 @@ public final class UpdatableTransport implements Transport {
     }
 
     /** Whether a group can continue over another version: the other members know this node by its address. */
-    public boolean suits(Transport next) {
+    public boolean isCompatibleWith(Transport next) {
         return next.type().equals(type) && next.address().equals(address);
     }
 

@@ -35,9 +35,9 @@ public final class LinearizableReads implements MembershipListener {
     private static final int LIMIT = 1 << 16;
 
     /** Requests in flight: two, so that a read that arrives during one request need not wait for its answer. */
-    private static final int QUESTIONS_LIMIT = 2;
+    private static final int REQUESTS_LIMIT = 2;
 
-    private record Ask(Consumer<Outcome<Receipt>> then, long untilNanos) {}
+    private record PendingRead(Consumer<Outcome<Receipt>> then, long untilNanos) {}
 
     private final MemberContext context;
     private final GroupState state;
@@ -50,10 +50,10 @@ public final class LinearizableReads implements MembershipListener {
             new Outcome.NotExecuted<>(Reason.NOT_A_MEMBER, "this node is not in the group yet");
     private boolean open;
     private int taken;
-    private final Deque<Ask> waiting = new ArrayDeque<>();
-    private final Map<Long, List<Ask>> asked = new LinkedHashMap<>();
-    private final Map<Long, List<Ask>> ordered = new LinkedHashMap<>();
-    private final List<Ask> ready = new ArrayList<>();
+    private final Deque<PendingRead> waiting = new ArrayDeque<>();
+    private final Map<Long, List<PendingRead>> asked = new LinkedHashMap<>();
+    private final Map<Long, List<PendingRead>> ordered = new LinkedHashMap<>();
+    private final List<PendingRead> ready = new ArrayList<>();
     private long tokens;
 
     public LinearizableReads(MemberContext context, GroupState state, Epochs epochs, SubmissionQueue submissions) {
@@ -118,7 +118,7 @@ public final class LinearizableReads implements MembershipListener {
 
     @Override
     public void epochBegan(View view, Cause cause) {
-        askAgain();
+        resendRequests();
     }
 
     /** This member is in the group, or only waits for the view with it. */
@@ -138,9 +138,9 @@ public final class LinearizableReads implements MembershipListener {
         if (protocol == null || waiting.isEmpty() || state.excluded().isPresent()) {
             return;
         }
-        if (asked.size() + ordered.size() < QUESTIONS_LIMIT) {
+        if (asked.size() + ordered.size() < REQUESTS_LIMIT) {
             long token = ++tokens;
-            List<Ask> all = new ArrayList<>(waiting);
+            List<PendingRead> all = new ArrayList<>(waiting);
             waiting.clear();
             asked.put(token, all);
             context.counters().add(Count.READS_ASKED);
@@ -155,7 +155,7 @@ public final class LinearizableReads implements MembershipListener {
         lock.lock();
         try {
             for (Consumer<Outcome<Receipt>> then : fresh) {
-                waiting.add(new Ask(then, nowNanos + timeoutNanos));
+                waiting.add(new PendingRead(then, nowNanos + timeoutNanos));
             }
             fresh.clear();
         } finally {
@@ -163,7 +163,7 @@ public final class LinearizableReads implements MembershipListener {
         }
     }
 
-    private void order(long token, List<Ask> all) {
+    private void order(long token, List<PendingRead> all) {
         ordered.put(token, all);
         submissions
                 .submit(Entries.BARRIER, Entries.MESSAGE_TARGET, ByteBuffer.allocate(0), Delivery.ATOMIC)
@@ -171,7 +171,7 @@ public final class LinearizableReads implements MembershipListener {
     }
 
     private void ordered(long token, Outcome<?> outcome) {
-        List<Ask> all = ordered.remove(token);
+        List<PendingRead> all = ordered.remove(token);
         if (all == null) {
             return;
         }
@@ -186,7 +186,7 @@ public final class LinearizableReads implements MembershipListener {
 
     /** The protocol's answer. Called from within the protocol: the readers are called back when it has returned. */
     public void readable(long token) {
-        List<Ask> all = asked.remove(token);
+        List<PendingRead> all = asked.remove(token);
         if (all != null) {
             ready.addAll(all);
         }
@@ -199,14 +199,14 @@ public final class LinearizableReads implements MembershipListener {
         }
         Receipt position = new Receipt(epochs.number(), state.lastIndex());
         Outcome<Receipt> upTo = new Outcome.Done<>(position, position);
-        List<Ask> now = List.copyOf(ready);
+        List<PendingRead> now = List.copyOf(ready);
         ready.clear();
         now.forEach(ask -> answer(ask, upTo));
     }
 
     /** Another epoch has begun: the machine of the last one no longer answers what it was asked. */
-    private void askAgain() {
-        List<Ask> all = new ArrayList<>();
+    private void resendRequests() {
+        List<PendingRead> all = new ArrayList<>();
         asked.values().forEach(all::addAll);
         asked.clear();
         all.addAll(waiting);
@@ -216,7 +216,7 @@ public final class LinearizableReads implements MembershipListener {
 
     /** Rejects reads that have waited too long. */
     public void tick(long nowNanos) {
-        List<Ask> late = new ArrayList<>();
+        List<PendingRead> late = new ArrayList<>();
         waiting.removeIf(ask -> isLate(ask, nowNanos, late));
         asked.values().forEach(all -> all.removeIf(ask -> isLate(ask, nowNanos, late)));
         ordered.values().forEach(all -> all.removeIf(ask -> isLate(ask, nowNanos, late)));
@@ -230,7 +230,7 @@ public final class LinearizableReads implements MembershipListener {
         }
     }
 
-    private static boolean isLate(Ask ask, long nowNanos, List<Ask> late) {
+    private static boolean isLate(PendingRead ask, long nowNanos, List<PendingRead> late) {
         return nowNanos >= ask.untilNanos() && late.add(ask);
     }
 
@@ -245,8 +245,8 @@ public final class LinearizableReads implements MembershipListener {
             lock.unlock();
         }
         take(context.now());
-        askAgain();
-        List<Ask> all = new ArrayList<>(waiting);
+        resendRequests();
+        List<PendingRead> all = new ArrayList<>(waiting);
         ordered.values().forEach(all::addAll);
         all.addAll(ready);
         waiting.clear();
@@ -255,13 +255,13 @@ public final class LinearizableReads implements MembershipListener {
         all.forEach(ask -> reject(ask, rejected));
     }
 
-    private void answer(Ask ask, Outcome<Receipt> outcome) {
+    private void answer(PendingRead ask, Outcome<Receipt> outcome) {
         release();
         ask.then().accept(outcome);
     }
 
     /** Runs on the callback thread: what a user has chained to the future may block, and the group's thread must not. */
-    private void reject(Ask ask, Outcome.NotExecuted<?> rejected) {
+    private void reject(PendingRead ask, Outcome.NotExecuted<?> rejected) {
         release();
         context.executors().callbacks().complete(() -> ask.then().accept(rejected.asFailure()));
     }

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out when nothing is ordered although the protocol reports no trouble: it may have a bug, or wait for a member that has not ended an earlier epoch.
- * Group's thread.
+ * Detects that nothing is ordered although the protocol reports no stall: it may have a bug, or wait for a member that
+ * has not ended an earlier epoch. Group's thread.
  */
 public final class OrderingWatchdog {
 
@@ -135,7 +135,7 @@ public final class OrderingWatchdog {
         waitElsewhereUntilNanos = nowNanos + LIMIT_NANOS;
     }
 
-    /** Why nothing is ordered although the protocol reports no trouble; empty if it seems to work. */
+    /** Why nothing is ordered although the protocol reports no stall; empty if it seems to work. */
     public String warning() {
         return warning;
     }

@@ -38,7 +38,7 @@ final class ConfiguredStack {
                 .removeIf(key -> key.equals(SECURITY)
                         || key.startsWith(settings.protocol() + ".")
                         || protocols.stream().anyMatch(protocol -> key.startsWith(protocol + ".")));
-        // Forms write the default even if nobody chose it.
+        // Configuration forms write the default even if the user did not choose it.
         rest.remove("policy", "majority");
         List<String> seeds = seeds(settings.seeds(), settings.transport(), "");
         return new GroupSettings(settings.name(), "", "", seeds, rest);

@@ -65,7 +65,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
     private Optional<Group> group = Optional.empty();
     private Optional<ServiceRegistration<?>> service = Optional.empty();
     private boolean closed;
-    private volatile boolean wrong;
+    private volatile boolean isInvalid;
     /** Whether the group has to be joined again for what is configured now. */
     private final AtomicBoolean postponed = new AtomicBoolean();
 
@@ -105,14 +105,14 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
             }
             LOG.error("CONSORT-H701 group={} can't be joined: {}", settings().name(), e.getMessage());
             if (!hasLastCopy()) {
-                wrong = true;
+                isInvalid = true;
                 leave();
             }
             return;
         }
-        boolean wasWrong = wrong;
-        wrong = false;
-        if (stack.changed(next, node.modules().protocolTypes()) == StackConfigSync.Change.REJOIN || wasWrong) {
+        boolean wasInvalid = isInvalid;
+        isInvalid = false;
+        if (stack.changed(next, node.modules().protocolTypes()) == StackConfigSync.Change.REJOIN || wasInvalid) {
             postponed.set(true);
             if (hasLastCopy() || !joined().map(GroupComponent::mayLeave).orElse(true) || !postponed.getAndSet(false)) {
                 return;
@@ -169,7 +169,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
 
     @Override
     public synchronized void joinIfReady() {
-        if (closed || wrong || group.isPresent() || !isReady()) {
+        if (closed || isInvalid || group.isPresent() || !isReady()) {
             return;
         }
         try {
@@ -221,7 +221,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
 
     /** Whether the node has stopped at a model in the log that is installed now. */
     private boolean canResume(Group stopped) {
-        Optional<String> lacked = ConsortNode.lackedModel(stopped);
+        Optional<String> lacked = ConsortNode.missingModel(stopped);
         return models().isEmpty()
                 && node.modules().abstractions().stream().anyMatch(model -> lacked.equals(Optional.of(model.name())));
     }
@@ -325,13 +325,13 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
 
     @Override
     public void onStack(ProtocolStack on, long epoch) {
-        stack.look();
+        stack.scheduleWrite();
     }
 
     @Override
     public void onView(View view) {
         // A joiner has adopted the group's stack.
-        stack.look();
+        stack.scheduleWrite();
         changeLater(view);
     }
 

@@ -140,6 +140,6 @@ final class ServiceModuleRegistry implements ModuleRegistry {
 
     @Override
     public void close() {
-        // Services belong to those who registered them.
+        // The bundles that registered the services close them.
     }
 }

@@ -41,9 +41,9 @@ final class StackConfigSync {
     /** Whether a stack is proposed and the outcome is not known yet. */
     private boolean open;
     /** The stack that was configured last since then. */
-    private Optional<ProtocolStack> wish = Optional.empty();
+    private Optional<ProtocolStack> queuedStack = Optional.empty();
     /** Whether the configuration still has the proposed stack, so that the outcome has to be written in any case. */
-    private boolean owed;
+    private boolean mustWrite;
 
     StackConfigSync(GroupSettings configured, StackConfigWriter writer) {
         this.configured = configured;
@@ -55,12 +55,12 @@ final class StackConfigSync {
         });
     }
 
-    /** What the configuration says. */
+    /** The configured settings. */
     synchronized GroupSettings configured() {
         return configured;
     }
 
-    /** The group was joined with what the configuration says. */
+    /** The group was joined with the configured settings. */
     synchronized void joined(Group with) {
         group = Optional.of(with);
     }
@@ -96,12 +96,12 @@ final class StackConfigSync {
         }
         boolean isOwn = writer.isOwn(wanted);
         if (!isOwn && open) {
-            wish = Optional.of(wanted);
+            queuedStack = Optional.of(wanted);
             return Change.PROPOSED;
         }
         if (isOwn || wanted.equals(in.stack()) || wanted.equals(ConfiguredStack.of(before))) {
             configured = next;
-            look();
+            scheduleWrite();
             return Change.NONE;
         }
         propose(in, wanted);
@@ -142,25 +142,25 @@ final class StackConfigSync {
                     in.stack());
         }
         synchronized (this) {
-            Optional<ProtocolStack> next = wish.filter(stack -> !stack.equals(in.stack()));
-            wish = Optional.empty();
+            Optional<ProtocolStack> next = queuedStack.filter(stack -> !stack.equals(in.stack()));
+            queuedStack = Optional.empty();
             open = false;
-            owed = true;
+            mustWrite = true;
             next.ifPresent(stack -> propose(in, stack));
         }
-        look();
+        scheduleWrite();
     }
 
     /** Updates the configuration if the group runs on another stack than it says. */
-    void look() {
+    void scheduleWrite() {
         try {
-            thread.execute(this::show);
+            thread.execute(this::writeStack);
         } catch (RejectedExecutionException e) {
             LOG.debug("this node is leaving the group", e);
         }
     }
 
-    private void show() {
+    private void writeStack() {
         Optional<Group> in;
         GroupSettings before;
         boolean force;
@@ -168,8 +168,8 @@ final class StackConfigSync {
             // A proposed stack stays in the configuration until the outcome is known.
             in = group.filter(one -> !open && isIn(one));
             before = configured;
-            force = owed && in.isPresent();
-            owed &= !force;
+            force = mustWrite && in.isPresent();
+            mustWrite &= !force;
         }
         if (in.isEmpty() || !force && in.get().stack().equals(ConfiguredStack.of(before))) {
             return;
@@ -181,7 +181,7 @@ final class StackConfigSync {
                 stack,
                 ConfiguredStack.of(before));
         try {
-            GroupSettings after = writer.show(before, stack, force);
+            GroupSettings after = writer.writeStack(before, stack, force);
             synchronized (this) {
                 configured = configured.equals(before) ? after : configured;
             }

@@ -72,7 +72,7 @@ final class StackConfigWriter {
      * @param force whether to write even if {@code before} has this stack already
      * @return what the configuration says afterwards
      */
-    GroupSettings show(GroupSettings before, ProtocolStack stack, boolean force) throws IOException {
+    GroupSettings writeStack(GroupSettings before, ProtocolStack stack, boolean force) throws IOException {
         GroupSettings after = ConfiguredStack.with(before, stack);
         if (after.equals(before) && !force) {
             return before;

@@ -111,7 +111,7 @@ public final class FailureDetector {
         }
         nextNoticeNanos = nowNanos + noticeNanos;
         List<Peer> suspects = peers.members().stream()
-                .filter(peer -> firstHand(peer, nowNanos))
+                .filter(peer -> isSuspectedLocally(peer, nowNanos))
                 .toList();
         if (suspects.isEmpty() && !noticed) {
             return;
@@ -124,11 +124,11 @@ public final class FailureDetector {
 
     /** Whether the protocol has to treat this member as gone. */
     public boolean suspects(Peer peer, long nowNanos) {
-        return firstHand(peer, nowNanos)
+        return isSuspectedLocally(peer, nowNanos)
                 || peer.accusesUsUntilNanos > nowNanos && !silence.isInGracePeriod(peer.id, nowNanos);
     }
 
-    private boolean firstHand(Peer peer, long nowNanos) {
+    private boolean isSuspectedLocally(Peer peer, long nowNanos) {
         SilenceDetector.Sign sign = peer.sign;
         return peer.refusesConnections()
                 || sign != null && sign.isSuspected()

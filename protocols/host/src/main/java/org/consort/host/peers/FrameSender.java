@@ -32,7 +32,7 @@ public final class FrameSender {
         Peer peer = peers.find(to);
         Offer offer = peer == null || flush(peer, nowNanos) ? offer(to, kind, body.buffer(), nowNanos) : Offer.BUSY;
         if (offer == Offer.BUSY && peer != null) {
-            peer.outbox.put(new Outbox.Late(kind, body.toBytes(), nowNanos + timeoutNanos));
+            peer.outbox.put(new Outbox.QueuedFrame(kind, body.toBytes(), nowNanos + timeoutNanos));
             return true;
         }
         return offer == Offer.ACCEPTED;
@@ -77,7 +77,7 @@ public final class FrameSender {
     /** Sends what waits for room; true if nothing is left. */
     public boolean flush(Peer peer, long nowNanos) {
         while (!peer.outbox.isEmpty()) {
-            Outbox.Late late = peer.outbox.first().orElseThrow();
+            Outbox.QueuedFrame late = peer.outbox.first().orElseThrow();
             boolean expired = late.untilNanos() <= nowNanos;
             if (!expired && offer(peer.id, late.kind(), ByteBuffer.wrap(late.body()), nowNanos) == Offer.BUSY) {
                 return false;

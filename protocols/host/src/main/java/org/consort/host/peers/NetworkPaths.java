@@ -60,9 +60,9 @@ public final class NetworkPaths {
     /** The path over the channel on whose thread the member runs. */
     private NetworkPath threadPath;
 
-    private boolean parting;
+    private boolean isLeavingThread;
     private String migrationTarget = "";
-    private long nextLookNanos = Long.MIN_VALUE;
+    private long nextCheckNanos = Long.MIN_VALUE;
 
     public NetworkPaths(MemberContext context, Peers peers, Owner owner, NetworkPath main) {
         this.context = context;
@@ -94,7 +94,7 @@ public final class NetworkPaths {
     /** Parses an address, at the security level that this member is on: it knows its group at no other. */
     public TransportAddress address(String written) {
         TransportAddress address =
-                TransportAddress.parse(written, context.group().asked().transport());
+                TransportAddress.parse(written, context.group().requestedSettings().transport());
         return new TransportAddress(
                 SecurityLevel.path(
                         SecurityLevel.transport(address.transport()), SecurityLevel.security(main.transport)),
@@ -137,8 +137,8 @@ public final class NetworkPaths {
 
     /** Called at every tick. Opens a path wherever others may look for the group, so that this node answers there. */
     public void tick(long nowNanos) {
-        if (nowNanos >= nextLookNanos) {
-            nextLookNanos = nowNanos + context.settings().timing().suspicionNanos();
+        if (nowNanos >= nextCheckNanos) {
+            nextCheckNanos = nowNanos + context.settings().timing().suspicionNanos();
             Map<String, Transport> present = context.modules().openTransports(SecurityLevel.security(main.transport));
             List.copyOf(open.values()).stream()
                     .filter(path -> present.get(path.transport) != transports.get(path.transport))
@@ -156,7 +156,7 @@ public final class NetworkPaths {
 
     /** True if a node that looks for the group on this path may be told where the group is. */
     private boolean isSafe(String path) {
-        return SecurityLevel.of(path).mayTellOf(SecurityLevel.of(main.transport));
+        return SecurityLevel.of(path).mayReveal(SecurityLevel.of(main.transport));
     }
 
     // ---- the migration
@@ -172,7 +172,7 @@ public final class NetworkPaths {
         left.remove(to);
         left.add(main);
         main = to;
-        nextLookNanos = Long.MIN_VALUE;
+        nextCheckNanos = Long.MIN_VALUE;
         peers.migrate(to, view);
     }
 
@@ -192,10 +192,10 @@ public final class NetworkPaths {
         }
         left.clear();
         dropUnsafe();
-        if (threadPath != main && !parting) {
-            parting = true;
+        if (threadPath != main && !isLeavingThread) {
+            isLeavingThread = true;
             context.executor().endTurnsWith(owner::endCycle);
-            var unused = threadPath.channel.part(context.executor()).thenRun(this::parted);
+            var unused = threadPath.channel.leaveThread(context.executor()).thenRun(this::onThreadReleased);
         }
     }
 
@@ -213,11 +213,11 @@ public final class NetworkPaths {
     }
 
     /** Called on the member's thread, and not from within anything that the member does. */
-    private void parted() {
+    private void onThreadReleased() {
         context.guarded("the move to another thread", () -> {
             if (context.phase() != Phase.OVER && context.executor().isOn(main.channel.thread())) {
                 // The group is back on this path by now.
-                context.executor().arrive(this::arrived);
+                context.executor().drainThenRun(this::arrived);
             } else if (context.phase() != Phase.OVER) {
                 move();
             }
@@ -234,13 +234,13 @@ public final class NetworkPaths {
 
     /** The tasks that waited are done, so the group may have moved again meanwhile. Then this member follows later. */
     private void arrived() {
-        parting = false;
+        isLeavingThread = false;
         open.values().stream()
                 .filter(path -> context.executor().isOn(path.channel.thread()))
                 .findFirst()
                 .ifPresent(path -> {
                     threadPath = path;
-                    path.channel.arrive();
+                    path.channel.enterThread();
                 });
         dropUnsafe();
         LOG.info("group={} transport={} thread=here", context.name(), threadPath.transport);
@@ -264,12 +264,12 @@ public final class NetworkPaths {
         if (!path.transport.equals(migrationTarget)) {
             // Also the links to members that are gone: nothing else would close those.
             path.wanted().stream()
-                    .filter(id -> !isMetHere(peers.find(id), path))
+                    .filter(id -> !isNonMemberOn(peers.find(id), path))
                     .forEach(path::disconnect);
         }
     }
 
-    private static boolean isMetHere(@Nullable Peer peer, NetworkPath path) {
+    private static boolean isNonMemberOn(@Nullable Peer peer, NetworkPath path) {
         return peer != null && !peer.isMember() && peer.path() == path;
     }
 

@@ -16,24 +16,24 @@ public final class Outbox {
      *
      * @param untilNanos when the frame is out of date
      */
-    record Late(int kind, byte[] body, long untilNanos) {}
+    record QueuedFrame(int kind, byte[] body, long untilNanos) {}
 
-    private final Map<Integer, Late> waiting = new LinkedHashMap<>();
+    private final Map<Integer, QueuedFrame> waiting = new LinkedHashMap<>();
 
     boolean isEmpty() {
         return waiting.isEmpty();
     }
 
-    void put(Late frame) {
+    void put(QueuedFrame frame) {
         waiting.put(frame.kind(), frame);
     }
 
     /** The one whose turn it is. */
-    Optional<Late> first() {
+    Optional<QueuedFrame> first() {
         return waiting.values().stream().findFirst();
     }
 
-    void remove(Late frame) {
+    void remove(QueuedFrame frame) {
         waiting.remove(frame.kind());
     }
 

@@ -136,7 +136,7 @@ public final class Peers {
     private void forgetOldDeparted(View view) {
         List<Peer> departed = new ArrayList<>();
         for (Peer peer : all.values()) {
-            if (isSucceeded(peer.id, view)) {
+            if (hasLaterIncarnation(peer.id, view)) {
                 peer.giveUp();
             } else if (peer.hasDeparted()) {
                 departed.add(peer);
@@ -147,7 +147,7 @@ public final class Peers {
         }
     }
 
-    private static boolean isSucceeded(MemberId id, View view) {
+    private static boolean hasLaterIncarnation(MemberId id, View view) {
         for (Member member : view.members()) {
             if (member.id().succeeds(id)) {
                 return true;

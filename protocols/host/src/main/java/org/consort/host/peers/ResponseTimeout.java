@@ -13,8 +13,8 @@ public final class ResponseTimeout {
     /** A pause is remembered for one to two periods. */
     private static final long PERIOD_NANOS = 60_000_000_000L;
 
-    private final long leastNanos;
-    private final long mostNanos;
+    private final long minNanos;
+    private final long maxNanos;
     private final long tickNanos;
     private boolean ticked;
     private long lastTickNanos;
@@ -27,19 +27,19 @@ public final class ResponseTimeout {
     /**
      * Creates a timeout that has its configured value.
      *
-     * @param leastNanos the configured response timeout
-     * @param mostNanos the suspicion timeout
+     * @param minNanos the configured response timeout
+     * @param maxNanos the suspicion timeout
      * @param tickNanos how often {@link #tick} will be called
      */
-    public ResponseTimeout(long leastNanos, long mostNanos, long tickNanos) {
-        this.leastNanos = leastNanos;
-        this.mostNanos = mostNanos;
+    public ResponseTimeout(long minNanos, long maxNanos, long tickNanos) {
+        this.minNanos = minNanos;
+        this.maxNanos = maxNanos;
         this.tickNanos = tickNanos;
     }
 
     /** The timeout that this member announces. */
     public long ownNanos() {
-        return Math.min(mostNanos, Math.max(leastNanos, Math.max(currentNanos, previousNanos)));
+        return Math.min(maxNanos, Math.max(minNanos, Math.max(currentNanos, previousNanos)));
     }
 
     /**
@@ -70,7 +70,7 @@ public final class ResponseTimeout {
 
     /** A busy machine adds at most a third. A much longer delay is a hang. */
     private long forDelay(long lateNanos) {
-        return lateNanos > 2 * leastNanos ? 0 : Math.min(covering(lateNanos), leastNanos + leastNanos / 3);
+        return lateNanos > 2 * minNanos ? 0 : Math.min(covering(lateNanos), minNanos + minNanos / 3);
     }
 
     /** A collector uses the processor. If it did not, the process was stopped in the middle of a collection. */
@@ -80,7 +80,7 @@ public final class ResponseTimeout {
 
     /** The next pause may be a little longer, and may begin just before a protocol's heartbeat is due. */
     private long covering(long pauseNanos) {
-        return pauseNanos + pauseNanos / 4 + leastNanos / 3;
+        return pauseNanos + pauseNanos / 4 + minNanos / 3;
     }
 
     /**
@@ -93,14 +93,14 @@ public final class ResponseTimeout {
         if (roundTripNanos > 0) {
             // The estimate falls at once and rises slowly, so it follows the network and not a hang.
             long known = peer.roundTripNanos;
-            long limit = known == 0 ? mostNanos : known + known / 8 + leastNanos / 64;
-            peer.roundTripNanos = Math.min(roundTripNanos, Math.min(limit, mostNanos));
+            long limit = known == 0 ? maxNanos : known + known / 8 + minNanos / 64;
+            peer.roundTripNanos = Math.min(roundTripNanos, Math.min(limit, maxNanos));
         }
-        peer.responseNanos = Math.min(mostNanos, Math.max(announcedNanos, 2 * peer.roundTripNanos + leastNanos / 3));
+        peer.responseNanos = Math.min(maxNanos, Math.max(announcedNanos, 2 * peer.roundTripNanos + minNanos / 3));
     }
 
-    /** How long to wait for a node's answer, if the configured timeout is {@code leastNanos}. Does not allocate. */
-    public static long of(@Nullable Peer peer, long leastNanos) {
-        return peer == null ? leastNanos : Math.max(leastNanos, peer.responseNanos);
+    /** How long to wait for a node's answer, if the configured timeout is {@code minNanos}. Does not allocate. */
+    public static long of(@Nullable Peer peer, long minNanos) {
+        return peer == null ? minNanos : Math.max(minNanos, peer.responseNanos);
     }
 }

@@ -18,17 +18,17 @@ public final class SilenceDetector {
     private static final int GAP_FACTOR = 3;
     private static final int STRETCH_LIMIT = 3;
 
-    /** What is known of one member. */
+    /** The liveness record of one member. */
     public static final class Sign {
         private final MemberId id;
         private long lastHeardNanos;
         private long largestGapNanos;
 
         private long silentUntilNanos;
-        private long forgivenUntilNanos = Long.MIN_VALUE;
+        private long graceUntilNanos = Long.MIN_VALUE;
         private boolean heard;
         /** Whether this silence was already restarted once, after a network outage. */
-        private boolean excused;
+        private boolean wasTimeoutRestarted;
 
         private boolean suspected;
 
@@ -90,7 +90,7 @@ public final class SilenceDetector {
         signs.remove(member);
     }
 
-    /** A member said that it will be silent for at most so long. */
+    /** A member has announced a pause of at most this length. */
     public void announced(MemberId member, long pauseNanos, long nowNanos) {
         Sign sign = signs.get(member);
         if (sign != null) {
@@ -101,13 +101,13 @@ public final class SilenceDetector {
     private void extendGracePeriod(Sign sign, long untilNanos) {
         sign.silentUntilNanos = untilNanos;
         // A member that was away needs some time until everything works with it again.
-        sign.forgivenUntilNanos = sign.silentUntilNanos + timeoutNanos;
+        sign.graceUntilNanos = sign.silentUntilNanos + timeoutNanos;
     }
 
     /** Whether a member is away for a good reason, or was until a moment ago: it announced a pause, or the network failed. */
     public boolean isInGracePeriod(MemberId member, long nowNanos) {
         Sign sign = signs.get(member);
-        return sign != null && nowNanos < sign.forgivenUntilNanos;
+        return sign != null && nowNanos < sign.graceUntilNanos;
     }
 
     /** Whether a member is suspected. */
@@ -132,7 +132,7 @@ public final class SilenceDetector {
         }
         for (Sign sign : all) {
             if (sign.heard && nowNanos - sign.lastHeardNanos > timeoutNanos / 2) {
-                excuseThoseSilentWith(sign, nowNanos);
+                restartTimeoutsAfterOutage(sign, nowNanos);
             }
         }
         for (Sign sign : all) {
@@ -141,7 +141,7 @@ public final class SilenceDetector {
     }
 
     /** If others fell silent together with this member, the network failed: the timeouts of all of them restart. */
-    private void excuseThoseSilentWith(Sign first, long nowNanos) {
+    private void restartTimeoutsAfterOutage(Sign first, long nowNanos) {
         for (Sign other : signs.values()) {
             if (other != first && fellSilentTogether(first, other)) {
                 extendGracePeriod(first, Math.max(first.silentUntilNanos, nowNanos));
@@ -152,10 +152,10 @@ public final class SilenceDetector {
 
     /** Only once: if the others return one after the other, a dead member must not be trusted again each time. */
     private void reset(Sign silent, long nowNanos) {
-        if (silent.excused || silent.heard) {
+        if (silent.wasTimeoutRestarted || silent.heard) {
             return;
         }
-        silent.excused = true;
+        silent.wasTimeoutRestarted = true;
         extendGracePeriod(silent, Math.max(silent.silentUntilNanos, nowNanos));
         if (silent.suspected) {
             silent.suspected = false;
@@ -170,7 +170,7 @@ public final class SilenceDetector {
     private void check(Sign sign, long nowNanos, boolean learn) {
         if (sign.heard) {
             sign.heard = false;
-            sign.excused = false;
+            sign.wasTimeoutRestarted = false;
             long gap = nowNanos - sign.lastHeardNanos;
             sign.lastHeardNanos = nowNanos;
             if (learn && nowNanos > sign.silentUntilNanos) {

@@ -226,7 +226,7 @@ public final class RecoveryPolicy {
                 .thenComparing(copy -> copy.kind() == Kind.BLOCKED)
                 .thenComparing(copy -> minorities(side(copy), newestView), Long::compareUnsigned)
                 .thenComparingInt(copy -> -side(copy).size())
-                .thenComparingInt(copy -> side(copy).eldest())
+                .thenComparingInt(copy -> side(copy).oldest())
                 .thenComparing(StateCopy::line, Long::compareUnsigned)
                 .thenComparing(copy -> side(copy).digest(), Long::compareUnsigned);
     }

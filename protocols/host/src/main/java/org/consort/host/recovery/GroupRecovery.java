@@ -127,7 +127,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     private String supersededBy = "";
 
     private long line;
-    private long nextSayNanos = Long.MIN_VALUE;
+    private long nextAnnouncementNanos = Long.MIN_VALUE;
 
     public GroupRecovery(
             MemberContext context,
@@ -285,8 +285,8 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         if (ignoredLog.isPresent() && context.phase() == Phase.JOINING) {
             rereadLogIfNotAdmitted(nowNanos, readySinceNanos);
         }
-        if ((!recoveringEpochs.isEmpty() || hasLog()) && nowNanos >= nextSayNanos) {
-            nextSayNanos = nowNanos + retryNanos;
+        if ((!recoveringEpochs.isEmpty() || hasLog()) && nowNanos >= nextAnnouncementNanos) {
+            nextAnnouncementNanos = nowNanos + retryNanos;
             announce(nowNanos);
         }
     }
@@ -313,7 +313,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     /** A process announces that it has a log. Returns true if this node has to {@linkplain #beginCatchUp catch up} from there. */
     public boolean heard(MemberId from, NetworkPath path, ByteReader in, long nowNanos) {
         RecoveryAnnouncement announcement = RecoveryAnnouncement.read(in);
-        Member is = announcement.who();
+        Member is = announcement.sender();
         if (!is.id().equals(from)) {
             throw new MalformedException("a recovery announcement of " + is.id() + " sent by " + from);
         }
@@ -424,7 +424,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         }
         step = Step.SEEKING;
         beginLog(old.epoch() == state.epoch() ? List.of(checkpoint, old.vote()) : List.of(checkpoint));
-        storage.leaveOlder();
+        storage.closeOlder();
     }
 
     /** A node whose forced line has replaced the log of this node; empty if none is known. */
@@ -599,7 +599,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
                 .ifPresent(recovering::setLog);
         records.forEach(record -> machine.recovered(Slab.of(ByteBuffer.wrap(record)), 0, record.length));
         start(recovering);
-        nextSayNanos = context.now();
+        nextAnnouncementNanos = context.now();
         behindSinceNanos = Long.MAX_VALUE;
     }
 

@@ -57,7 +57,7 @@ final class RecoveringEpoch implements ProtocolContext {
     private final boolean isReadOnly;
     private final Frame frame = new Frame();
     private final Map<String, MemberId> present = new LinkedHashMap<>();
-    private final Map<MemberId, NetworkPath> toldUp = new LinkedHashMap<>();
+    private final Map<MemberId, NetworkPath> reportedLinks = new LinkedHashMap<>();
     private String stalled = "";
     private @Nullable Protocol machine;
     private @Nullable EpochLog epochLog;
@@ -113,7 +113,7 @@ final class RecoveringEpoch implements ProtocolContext {
             return;
         }
         present.put(is.name(), is.id());
-        if (before != null && toldUp.remove(before) != null) {
+        if (before != null && reportedLinks.remove(before) != null) {
             machine().linkDown(before, nowNanos);
         }
         machine().returned(is);
@@ -146,13 +146,13 @@ final class RecoveringEpoch implements ProtocolContext {
             }
             Peer peer = peers.find(one.getValue());
             NetworkPath over = peer != null && peer.isOutboundUp() ? peer.path() : null;
-            NetworkPath before = toldUp.get(one.getValue());
+            NetworkPath before = reportedLinks.get(one.getValue());
             if (before != null && before != over) {
-                toldUp.remove(one.getValue());
+                reportedLinks.remove(one.getValue());
                 machine().linkDown(one.getValue(), nowNanos);
             }
             if (over != null && before != over) {
-                toldUp.put(one.getValue(), over);
+                reportedLinks.put(one.getValue(), over);
                 machine().linkUp(one.getValue(), nowNanos);
             }
         }
@@ -168,7 +168,7 @@ final class RecoveringEpoch implements ProtocolContext {
     @Override
     public Channel.Offer send(MemberId to, Frame filled) {
         MemberId now = present.get(to.name());
-        NetworkPath over = now == null ? null : toldUp.get(now);
+        NetworkPath over = now == null ? null : reportedLinks.get(now);
         return now == null || over == null
                 ? Channel.Offer.UNREACHABLE
                 : sender.protocol(now, over, filled, context.now());

@@ -12,7 +12,7 @@ public interface CrashReporter {
     /** A node no longer uses this. */
     default void nodeClosed() {}
 
-    /** Starts what sends the reports, so that the first {@link #set} is fast. May block for a moment. */
+    /** Starts the reporter, so that the first {@link #set} is fast. May block for a moment. */
     default void prepare() {}
 
     /**

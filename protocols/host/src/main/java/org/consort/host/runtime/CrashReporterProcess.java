@@ -41,7 +41,7 @@ final class CrashReporterProcess {
     private static final int SENDING_SECONDS = 10;
     private static final int SENDING_AFTER_SIGNAL_SECONDS = 1;
     private static final int FIRST_PAUSE_MILLIS = 20;
-    private static final int LONGEST_PAUSE_MILLIS = 500;
+    private static final int MAX_PAUSE_MILLIS = 500;
 
     private CrashReporterProcess() {}
 
@@ -131,7 +131,7 @@ final class CrashReporterProcess {
         }
     }
 
-    /** Sends a message to one address, again and again until it is answered, or for a few seconds. */
+    /** Sends a message to one address, repeatedly until it is answered, or for a few seconds. */
     private record Delivery(String address, byte[] message) implements Runnable {
 
         @Override
@@ -141,7 +141,7 @@ final class CrashReporterProcess {
                 long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(SENDING_SECONDS);
                 for (int attempt = 0; !isAnswered(attempt) && System.nanoTime() < untilNanos; attempt++) {
                     Thread.sleep(pauseMillis);
-                    pauseMillis = Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS);
+                    pauseMillis = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

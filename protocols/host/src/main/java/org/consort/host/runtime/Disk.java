@@ -5,16 +5,19 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** A place for the files of one group at one node. Files are only appended to, read, renamed and deleted. Each is used by one thread at a time. */
+/**
+ * Storage for the files of one group at one node. Files are only appended to, read, renamed and deleted. Each is used
+ * by one thread at a time.
+ */
 public interface Disk extends AutoCloseable {
 
     /** A file that is written. */
     interface Appender extends AutoCloseable {
 
-        /** Appends all that remains. After an exception, an unknown part of it is there. */
+        /** Appends the remaining bytes. After an exception, an unknown part of them was written. */
         void write(ByteBuffer bytes) throws IOException;
 
-        /** Makes all that was written stable. After an exception, nobody knows what is. */
+        /** Makes all written bytes stable. After an exception, it is unknown which of them are. */
         void force() throws IOException;
 
         /**
@@ -28,25 +31,25 @@ public interface Disk extends AutoCloseable {
         void close() throws IOException;
     }
 
-    /** Names of all files, sorted; none if there is no such place yet. */
+    /** The sorted names of all files; empty if the directory does not exist yet. */
     List<String> names() throws IOException;
 
     /** Whether a file certainly does not exist. Unlike {@link #names}, this works in a process that has no file descriptors left. */
     boolean isMissing(String name);
 
-    /** Creates a file that was not there before. */
+    /** Creates a file, which must not exist. */
     Appender create(String name) throws IOException;
 
     /** Reads a file from its beginning. */
     InputStream open(String name) throws IOException;
 
-    /** Gives a file another name, at once or not at all. */
+    /** Renames a file atomically. */
     void rename(String from, String to) throws IOException;
 
-    /** Deletes a file, if it is there. */
+    /** Deletes a file if it exists. */
     void delete(String name) throws IOException;
 
-    /** Makes the names of files stable: what was created, renamed and deleted. */
+    /** Makes the creation, renaming and deletion of files stable. */
     void forceNames() throws IOException;
 
     /** The location, for messages to the operator. */

@@ -16,7 +16,7 @@ public interface Environment {
 
     /** Runs tasks, never on the caller's thread and never within {@code execute}. */
     interface TaskExecutor extends Executor, AutoCloseable {
-        /** Takes a task. False if the executor is closed: then the task will not run. */
+        /** Submits a task. Returns false if the executor is closed, in which case the task will not run. */
         boolean offer(Runnable task);
 
         @Override
@@ -24,7 +24,7 @@ public interface Environment {
             offer(task);
         }
 
-        /** Lets the tasks that were given before run, and takes no more. Does not wait. */
+        /** Rejects new tasks, and lets the submitted ones run. Does not wait. */
         @Override
         void close();
     }
@@ -40,11 +40,11 @@ public interface Environment {
         return false;
     }
 
-    /** Runs a task on no thread in particular after this time, unless the registration is closed before. */
+    /** Runs a task on an unspecified thread after this time, unless the registration is closed before. */
     Registration after(long delayNanos, Runnable task);
 
     /** Runs a task that nobody waits for, after this time, on a separate thread. Never running it is correct, too. */
-    default void idly(long delayMillis, Runnable task) {}
+    default void runWhenIdle(long delayMillis, Runnable task) {}
 
     /** Waits until a future completes, or the time is up. Never throws. */
     void await(CompletableFuture<?> future, long limitNanos);
@@ -74,9 +74,9 @@ public interface Environment {
     }
 
     /**
-     * All addresses of a host name, as numbers, asked for now. May block.
+     * Resolves a host name to all its current IP addresses. May block.
      *
-     * @throws IOException if the name is not known, or nobody can be asked
+     * @throws IOException if the name is unknown, or no name server answers
      */
     List<String> addressesOf(String host) throws IOException;
 
@@ -85,7 +85,7 @@ public interface Environment {
         return false;
     }
 
-    /** Opens the place for the files of a group. The caller closes it when it has left the group. */
+    /** Opens the storage for the files of a group. The caller closes it when it has left the group. */
     Disk disk(String group);
 
     /** Whether the node finds its files again when it restarts. If not, it keeps only those that it needs while it runs, and durable logs. */

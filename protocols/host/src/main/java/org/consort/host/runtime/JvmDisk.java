@@ -208,7 +208,7 @@ public final class JvmDisk implements Disk {
         try {
             opened = FileChannel.open(which, StandardOpenOption.READ);
         } catch (IOException e) {
-            // Some systems open no directories; those keep names by themselves.
+            // Some systems can't open directories. They persist file names without an explicit sync.
             return;
         }
         try (opened) {

@@ -84,7 +84,7 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
     }
 
     @Override
-    public void idly(long delayMillis, Runnable task) {
+    public void runWhenIdle(long delayMillis, Runnable task) {
         try {
             alarms.schedule(() -> daemon(task, "consort-idle").start(), delayMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {

@@ -8,7 +8,7 @@ public final class TimerQueue {
 
     /** Notifies a model that its timer has expired. */
     public interface TimerHandler {
-        void ring(int slot, long token);
+        void expired(int slot, long token);
     }
 
     private record Timer(long atNanos, long order, int slot, long token) {}
@@ -28,10 +28,10 @@ public final class TimerQueue {
     }
 
     /** Runs the timers that are due. */
-    public void ring(long nowNanos, TimerHandler ringer) {
+    public void fireDue(long nowNanos, TimerHandler handler) {
         while (next() <= nowNanos) {
             Timer due = queue.remove();
-            ringer.ring(due.slot(), due.token());
+            handler.expired(due.slot(), due.token());
         }
     }
 

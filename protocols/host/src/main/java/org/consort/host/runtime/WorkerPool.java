@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 final class WorkerPool implements Environment.TaskExecutor {
 
     static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(5);
-    static final int MOST_WAITING = 256;
-    static final int MOST_WAITING_IN_RESERVE = 1024;
+    static final int MAX_WAITING = 256;
+    static final int MAX_WAITING_IN_RESERVE = 1024;
 
     private static final Logger LOG = LoggerFactory.getLogger(WorkerPool.class);
 
@@ -50,17 +50,17 @@ final class WorkerPool implements Environment.TaskExecutor {
         this.name = name;
         this.threads = threads;
         this.timer = timer;
-        this.regular = pool(MOST_WAITING, full -> {
+        this.regular = pool(MAX_WAITING, full -> {
             watch();
             return true;
         });
-        this.reserve = pool(MOST_WAITING_IN_RESERVE, full -> {
+        this.reserve = pool(MAX_WAITING_IN_RESERVE, full -> {
             throw new IllegalStateException("this task can't wait for a future, because all threads of " + name
                     + " are waiting: start fewer such tasks at a time, or use thenCompose");
         });
     }
 
-    private ForkJoinPool pool(int mostWaiting, Predicate<ForkJoinPool> whenFull) {
+    private ForkJoinPool pool(int maxWaiting, Predicate<ForkJoinPool> whenFull) {
         ClassLoader classes = Thread.currentThread().getContextClassLoader();
         ForkJoinPool.ForkJoinWorkerThreadFactory factory = pool -> {
             ForkJoinWorkerThread thread = ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(pool);
@@ -69,7 +69,7 @@ final class WorkerPool implements Environment.TaskExecutor {
             return thread;
         };
         return new ForkJoinPool(
-                threads, factory, null, true, 0, threads + mostWaiting, threads, whenFull, 1, TimeUnit.MINUTES);
+                threads, factory, null, true, 0, threads + maxWaiting, threads, whenFull, 1, TimeUnit.MINUTES);
     }
 
     @Override

@@ -7,7 +7,7 @@ import org.consort.spi.Slab;
 /** Direct memory for outgoing frames, reused when the transport has released it. On the channel's thread. */
 final class CipherBuffers {
 
-    private static final int LEAST_BYTES = 4 << 10;
+    private static final int MIN_BYTES = 4 << 10;
     /** Limit for the memory that is kept for reuse; the rest is left to the garbage collector. */
     private static final int IDLE_LIMIT_BYTES = 8 << 20;
 
@@ -24,13 +24,13 @@ final class CipherBuffers {
         }
     }
 
-    /** A power of two that is enough. */
+    /** Rounds up to a power of two. */
     static int roomFor(int length) {
-        return length <= LEAST_BYTES ? LEAST_BYTES : Integer.highestOneBit(length - 1) << 1;
+        return length <= MIN_BYTES ? MIN_BYTES : Integer.highestOneBit(length - 1) << 1;
     }
 
     /** A slab with room for this many bytes, held once. */
-    Slab lend(int length) {
+    Slab acquire(int length) {
         int room = roomFor(length);
         ByteBuffer memory = idle[Integer.numberOfTrailingZeros(room)].poll();
         if (memory == null) {
@@ -38,10 +38,10 @@ final class CipherBuffers {
         } else {
             idleBytes -= room;
         }
-        return Slab.of(memory, this::back);
+        return Slab.of(memory, this::recycle);
     }
 
-    private void back(ByteBuffer memory) {
+    private void recycle(ByteBuffer memory) {
         if (idleBytes + memory.capacity() <= IDLE_LIMIT_BYTES) {
             idleBytes += memory.capacity();
             idle[Integer.numberOfTrailingZeros(memory.capacity())].push(memory);

@@ -11,11 +11,11 @@ import org.consort.spi.transport.LinkAuthenticator.Denied;
  * @param path names the group and its level, so that no other group or level has the same keys
  * @param secret that both ends know; empty if certificates alone decide
  * @param identity by certificate, if there is one; then the other end has to have one too
- * @param members names of those that belong to the group; empty for all who can prove themselves
+ * @param members names of the allowed members; empty to allow every authenticated node
  */
 record Credentials(String path, byte[] secret, Optional<CertificateIdentity> identity, List<String> members) {
 
-    /** Creates one end's proof: that it knows the secret, and who it is. */
+    /** Creates the proof of this end's identity, and of its knowledge of the secret. */
     byte[] prove(String role, byte[] transcript) {
         byte[] mac = mac(role, transcript);
         byte[] signed = identity.map(id -> id.sign(mac)).orElse(new byte[0]);

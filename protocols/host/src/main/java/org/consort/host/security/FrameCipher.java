@@ -30,20 +30,20 @@ final class FrameCipher {
      */
     static final long FRAMES_PER_KEY = 1L << 20;
 
-    private static final int REHEARSALS = 15_000;
-    private static final int REHEARSED_BYTES = 64;
-    private static final AtomicBoolean REHEARSED = new AtomicBoolean();
+    private static final int WARM_UP_FRAMES = 15_000;
+    private static final int WARM_UP_FRAME_BYTES = 64;
+    private static final AtomicBoolean WARMED_UP = new AtomicBoolean();
 
     private SecretKeySpec key;
     private final Cipher cipher;
-    private final boolean hidden;
+    private final boolean encrypts;
     private final ByteBuffer nonce = ByteBuffer.allocate(NONCE_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     private byte[] unsent = new byte[0];
     private long frames;
 
     FrameCipher(byte[] key, SecurityLevel.Kind kind) {
         this.key = new SecretKeySpec(key, "AES");
-        this.hidden = kind == SecurityLevel.Kind.ENCRYPTED;
+        this.encrypts = kind == SecurityLevel.Kind.ENCRYPTED;
         try {
             this.cipher = Cipher.getInstance("AES/GCM/NoPadding");
         } catch (GeneralSecurityException e) {
@@ -56,15 +56,15 @@ final class FrameCipher {
      * the compiler to notice, and are sealed seventy times slower until then.
      */
     static void warmUp() {
-        if (REHEARSED.getAndSet(true)) {
+        if (WARMED_UP.getAndSet(true)) {
             return;
         }
-        byte[] frame = new byte[REHEARSED_BYTES + TAG_BYTES];
+        byte[] frame = new byte[WARM_UP_FRAME_BYTES + TAG_BYTES];
         for (SecurityLevel.Kind kind : List.of(SecurityLevel.Kind.ENCRYPTED, SecurityLevel.Kind.AUTHENTICATED)) {
             FrameCipher out = new FrameCipher(new byte[KeyExchange.KEY_BYTES], kind);
             FrameCipher in = new FrameCipher(new byte[KeyExchange.KEY_BYTES], kind);
-            for (int i = 0; i < REHEARSALS; i++) {
-                out.seal(frame, REHEARSED_BYTES);
+            for (int i = 0; i < WARM_UP_FRAMES; i++) {
+                out.seal(frame, WARM_UP_FRAME_BYTES);
                 in.open(frame, frame.length);
             }
         }
@@ -79,7 +79,7 @@ final class FrameCipher {
     void seal(byte[] bytes, int length) {
         try {
             begin(Cipher.ENCRYPT_MODE);
-            if (hidden) {
+            if (encrypts) {
                 cipher.doFinal(bytes, 0, length, bytes, 0);
             } else {
                 System.arraycopy(unsent(bytes, length), length, bytes, length, TAG_BYTES);
@@ -100,8 +100,8 @@ final class FrameCipher {
             return false;
         }
         try {
-            begin(hidden ? Cipher.DECRYPT_MODE : Cipher.ENCRYPT_MODE);
-            if (hidden) {
+            begin(encrypts ? Cipher.DECRYPT_MODE : Cipher.ENCRYPT_MODE);
+            if (encrypts) {
                 cipher.doFinal(bytes, 0, length, bytes, 0);
                 return true;
             }

@@ -47,7 +47,7 @@ public final class GroupSecurity {
                         Path.of(settings.keystore()), Path.of(settings.truststore()), Path.of(settings.password()))));
         identity.ifPresent(id -> id.certificates().requireName(node));
         GroupSecurity read = new GroupSecurity(group, settings, identity, forged);
-        read.refusal(read.exact(settings.level())).ifPresent(why -> {
+        read.refusal(read.resolveLevel(settings.level())).ifPresent(why -> {
             throw new IllegalArgumentException("group " + group + ": security=" + settings.level() + ", but " + why);
         });
         return read;
@@ -60,7 +60,7 @@ public final class GroupSecurity {
     }
 
     /** A level with the name of its key, if there is only one that it can be. */
-    private synchronized SecurityLevel exact(String text) {
+    private synchronized SecurityLevel resolveLevel(String text) {
         SecurityLevel level = SecurityLevel.parse(text.isEmpty() ? "none" : text);
         if (level.kind() == Kind.NONE || !level.key().isEmpty() || secrets.isEmpty()) {
             return level;
@@ -73,7 +73,7 @@ public final class GroupSecurity {
 
     /** The network path that this node would found the group on. */
     public String configured(String transport) {
-        return SecurityLevel.path(transport, exact(settings.level()).toString());
+        return SecurityLevel.path(transport, resolveLevel(settings.level()).toString());
     }
 
     /**
@@ -85,7 +85,7 @@ public final class GroupSecurity {
         String transport = asked.transport().isEmpty() ? SecurityLevel.transport(present) : asked.transport();
         String level = asked.security().isEmpty()
                 ? SecurityLevel.security(present)
-                : exact(asked.security()).toString();
+                : resolveLevel(asked.security()).toString();
         return new ProtocolStack(asked.protocol(), SecurityLevel.path(transport, level), "", asked.settings());
     }
 
@@ -204,7 +204,7 @@ public final class GroupSecurity {
         return settings.operators().isEmpty() || settings.operators().contains(member);
     }
 
-    /** Why it does not. */
+    /** The reason for refusing a change from a member that is not an operator. */
     public String onlyOperators(String member) {
         return "'" + member + "' is not among security.operators " + settings.operators();
     }

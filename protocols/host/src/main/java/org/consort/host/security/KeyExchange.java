@@ -154,7 +154,7 @@ final class KeyExchange implements LinkAuthenticator {
     private final class Dialling implements Dialled {
         private final Ephemeral own = new Ephemeral();
         private final byte[] opening = fresh(new byte[] {VERSION}, own);
-        private byte[] said = new byte[0];
+        private byte[] proofDigest = new byte[0];
 
         @Override
         public byte[] opening() {
@@ -166,22 +166,22 @@ final class KeyExchange implements LinkAuthenticator {
             if (challenge.length != NONCE_BYTES + PUBLIC_BYTES) {
                 throw new Denied("it sent a challenge of " + challenge.length + " bytes");
             }
-            if (said.length > 0) {
+            if (proofDigest.length > 0) {
                 throw new Denied("it sent a second challenge");
             }
             own.agree(challenge, NONCE_BYTES);
             byte[] transcript = digest(opening, hello, challenge);
             byte[] proof = credentials.prove(DIALLED, transcript);
-            said = digest(transcript, proof);
+            proofDigest = digest(transcript, proof);
             return proof;
         }
 
         @Override
         public void checkConfirmation(MemberId who, byte[] answer, byte[] confirmation) throws Denied {
-            if (said.length == 0) {
+            if (proofDigest.length == 0) {
                 throw new Denied("it answered without being challenged");
             }
-            byte[] transcript = digest(said, answer);
+            byte[] transcript = digest(proofDigest, answer);
             credentials.check(who.name(), ACCEPTED, transcript, confirmation);
             own.derive(transcript);
         }
@@ -196,7 +196,7 @@ final class KeyExchange implements LinkAuthenticator {
         private final Ephemeral own = new Ephemeral();
         private final byte[] opening;
         private final byte[] challenge = fresh(new byte[0], own);
-        private byte[] said = new byte[0];
+        private byte[] proofDigest = new byte[0];
 
         Accepting(byte[] opening) {
             this.opening = opening.clone();
@@ -212,12 +212,12 @@ final class KeyExchange implements LinkAuthenticator {
             byte[] transcript = digest(opening, hello, challenge);
             credentials.check(from.name(), DIALLED, transcript, proof);
             own.agree(opening, 1 + NONCE_BYTES);
-            said = digest(transcript, proof);
+            proofDigest = digest(transcript, proof);
         }
 
         @Override
         public byte[] confirmation(byte[] answer) {
-            byte[] transcript = digest(said, answer);
+            byte[] transcript = digest(proofDigest, answer);
             own.derive(transcript);
             return credentials.prove(ACCEPTED, transcript);
         }

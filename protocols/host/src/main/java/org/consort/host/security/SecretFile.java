@@ -13,7 +13,7 @@ import org.consort.spi.PrivateFile;
 final class SecretFile {
 
     /** A shorter one could be guessed by anybody who has seen one handshake. */
-    private static final int LEAST_CHARACTERS = 32;
+    private static final int MIN_CHARACTERS = 32;
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
@@ -48,11 +48,11 @@ final class SecretFile {
             throw refused(
                     file, "line " + number + " is not NAME = SECRET, with a name of 1 to 64 characters A-Za-z0-9._-");
         }
-        if (secret.length() < LEAST_CHARACTERS) {
+        if (secret.length() < MIN_CHARACTERS) {
             throw refused(
                     file,
                     "the secret in line " + number + " has " + secret.length() + " characters; at least "
-                            + LEAST_CHARACTERS
+                            + MIN_CHARACTERS
                             + " random characters are required: generate a secret with 'openssl rand -base64 32'");
         }
         if (byName.put(name, secret.getBytes(StandardCharsets.UTF_8)) != null) {

@@ -124,7 +124,7 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
         byte[] bytes = scratch(length + FrameCipher.TAG_BYTES);
         frame.writeTo(ByteBuffer.wrap(bytes));
         link.cipher.seal(bytes, length);
-        Slab slab = buffers.lend(length + FrameCipher.TAG_BYTES);
+        Slab slab = buffers.acquire(length + FrameCipher.TAG_BYTES);
         slab.bytes().put(0, bytes, 0, length + FrameCipher.TAG_BYTES);
         Offer offer = send(to, slab, length + FrameCipher.TAG_BYTES);
         if (offer == Offer.BUSY) {

@@ -8,23 +8,23 @@ import org.consort.ProtocolStack;
 import org.consort.spi.NameSuggestions;
 
 /**
- * What protects a group's links, and with which key.
+ * The protection of a group's links, and its key.
  *
- * @param kind how far it goes
+ * @param kind the degree of protection
  * @param key name of the secret that both ends know; empty if certificates alone decide, or nothing does
  */
 public record SecurityLevel(Kind kind, String key) {
 
-    /** Nothing protects it. */
+    /** No protection. */
     public static final SecurityLevel NONE = new SecurityLevel(Kind.NONE, "");
 
-    /** How far protection goes; each includes the one before. */
+    /** The degrees of protection. Each includes the previous one. */
     public enum Kind {
         /** Any node that can reach the port may join the group. */
         NONE,
-        /** Both ends of a link prove who they are, and what comes over it is what was sent. */
+        /** Both ends of a link are authenticated, and frames are protected against tampering. */
         AUTHENTICATED,
-        /** In addition, nobody else can read it. */
+        /** In addition, frames are encrypted. */
         ENCRYPTED;
 
         @Override
@@ -40,7 +40,7 @@ public record SecurityLevel(Kind kind, String key) {
     private static final Pattern KEY = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
     /**
-     * Reads it as people write it: {@code none}, {@code authenticated}, {@code encrypted:KEY}.
+     * Parses a level: {@code none}, {@code authenticated}, {@code encrypted:KEY}.
      *
      * @throws IllegalArgumentException if the text is not a security level
      */
@@ -79,7 +79,7 @@ public record SecurityLevel(Kind kind, String key) {
         return at < 0 ? path : path.substring(0, at);
     }
 
-    /** The level of a path, as people write it. */
+    /** The level of a path, as text. */
     public static String security(String path) {
         int at = path.indexOf(MARK);
         return at < 0 ? "none" : path.substring(at + 1);
@@ -90,7 +90,7 @@ public record SecurityLevel(Kind kind, String key) {
         return parse(security(path));
     }
 
-    /** What is wrong with the name of a path that another member sent; empty if nothing is. */
+    /** Validates a path name from another member. Returns the error, or empty if the name is valid. */
     public static Optional<String> validationError(String path) {
         try {
             // Other code recognizes level none by the text of the stack, so that level must have only one spelling.
@@ -102,7 +102,7 @@ public record SecurityLevel(Kind kind, String key) {
     }
 
     /** True if a node that looks for the group at this level may be told that it is at the other one. */
-    public boolean mayTellOf(SecurityLevel other) {
+    public boolean mayReveal(SecurityLevel other) {
         return kind != Kind.NONE || other.kind == Kind.NONE;
     }
 

@@ -5,16 +5,16 @@ import java.util.List;
 import org.consort.spi.Settings;
 
 /**
- * What a group's configuration says about security. {@code docs/operations/security-levels.md} explains each setting.
+ * A group's security settings. {@code docs/operations/security-levels.md} explains each setting.
  *
- * @param level what a founder starts with, as people write it
+ * @param level the level that a founder starts with, as text
  * @param secrets the file of secrets; empty if there is none
  * @param keystore the file with this node's private key and certificates; empty if there is none
- * @param truststore the file with the certificates that others' have to lead to
+ * @param truststore the file with the trusted certificates
  * @param password the file with the password of both
- * @param members names of those that belong to the group; empty for all who can prove themselves
+ * @param members names of the allowed members; empty to allow every authenticated node
  * @param operators names of those that may change the stack; empty for all members
- * @param unprotected whether the group may be on a port that other machines reach, without anything that protects it
+ * @param unprotected whether the group may be on a port that other machines reach, without protection
  */
 public record SecuritySettings(
         String level,
@@ -38,7 +38,7 @@ public record SecuritySettings(
             "security.unprotected");
 
     /**
-     * Reads them.
+     * Reads the settings.
      *
      * @throws IllegalArgumentException if they contradict each other
      */

@@ -61,7 +61,7 @@ public final class ForcedStackChange {
     private static final class Task {
         final long token;
         final ProtocolStack stack;
-        final boolean insists;
+        final boolean evenIfOrdering;
         /** Whether the group continues by itself. Then every member in reach has to answer. */
         final boolean isAutomatic;
 
@@ -76,12 +76,12 @@ public final class ForcedStackChange {
         Task(
                 long token,
                 ProtocolStack stack,
-                boolean insists,
+                boolean evenIfOrdering,
                 boolean isAutomatic,
                 CompletableFuture<Outcome<StackChangeResult>> outcome) {
             this.token = token;
             this.stack = stack;
-            this.insists = insists;
+            this.evenIfOrdering = evenIfOrdering;
             this.isAutomatic = isAutomatic;
             this.outcome = outcome;
         }
@@ -248,7 +248,7 @@ public final class ForcedStackChange {
         if (offer.hasStopped() && !now.submissionsWait && now.chosen.isEmpty()) {
             // Members without submissions can't notice that. They judge again, now that it is known.
             orderingWatchdog.waitElsewhere(context.now());
-            Task again = new Task(now.token + 1, now.stack, now.insists, now.isAutomatic, now.outcome);
+            Task again = new Task(now.token + 1, now.stack, now.evenIfOrdering, now.isAutomatic, now.outcome);
             again.submissionsWait = true;
             ask(again);
         } else {
@@ -320,17 +320,17 @@ public final class ForcedStackChange {
         Map<String, StateCopy> copies = new HashMap<>();
         now.offers.forEach((id, offer) -> copies.put(id.name(), offer.copy()));
         String self = context.self().name();
-        Force force = now.insists ? Force.EVEN_IF_ORDERING : Force.IF_BLOCKED;
+        Force force = now.evenIfOrdering ? Force.EVEN_IF_ORDERING : Force.IF_BLOCKED;
         Decision decision = RecoveryPolicy.decide(
                 self, Objects.requireNonNull(copies.remove(self)), copies, Unheard.NOBODY, Optional.of(force));
         String refusal = decision.refusal().orElse("");
         MemberId best = context.self();
         for (Map.Entry<MemberId, Offer> each : now.offers.entrySet()) {
             String name = each.getKey().name();
-            if (refusal.isEmpty() && !each.getValue().clash().isEmpty()) {
-                refusal = name + " can't: " + each.getValue().clash();
+            if (refusal.isEmpty() && !each.getValue().refusal().isEmpty()) {
+                refusal = name + " can't: " + each.getValue().refusal();
             }
-            if (refusal.isEmpty() && each.getValue().isLogUnread() && !now.insists) {
+            if (refusal.isEmpty() && each.getValue().isLogUnread() && !now.evenIfOrdering) {
                 refusal = "the protocol can't read the log of " + name
                         + ". Update its bundle, or add --insist to continue with the newest state that a node has applied. That may lose the last acknowledged entries, and more if nodes were restarted after the failure. The logs are kept";
             }
@@ -342,7 +342,7 @@ public final class ForcedStackChange {
         }
         now.chosen = Optional.of(best);
         now.untilNanos = context.now() + 2 * timeoutNanos();
-        Go go = new Go(now.token, state.view().line(), now.insists, now.isAutomatic, now.stack);
+        Go go = new Go(now.token, state.view().line(), now.evenIfOrdering, now.isAutomatic, now.stack);
         if (best.equals(context.self())) {
             conclude(now, seal(go, context.self()));
         } else {
@@ -357,7 +357,7 @@ public final class ForcedStackChange {
             clash = Optional.of("the group was forced too often: found a new group");
         }
 
-        if (clash.isPresent() || describe().kind() == Kind.ACTIVE && !go.insists()) {
+        if (clash.isPresent() || describe().kind() == Kind.ACTIVE && !go.evenIfOrdering()) {
             String why = clash.orElse(
                     "the protocol has resumed ordering at " + context.self().name());
             return new Done(go.token(), 0, 0, 0, List.of(), why);

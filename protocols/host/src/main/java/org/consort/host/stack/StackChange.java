@@ -86,7 +86,7 @@ public final class StackChange implements MembershipListener {
 
     private StackEntry.@Nullable Answer unsent;
     /** Number of the view in which an answer is due; 0 if none is. */
-    private long owedFor;
+    private long answerDueInView;
     /** Until when submissions are held back for the new epoch, if they are. */
     private long heldUntilNanos = Long.MAX_VALUE;
 
@@ -247,14 +247,14 @@ public final class StackChange implements MembershipListener {
             return;
         }
         StackEntry.Proposal proposal = vote.pending().get();
-        owedFor = view.number();
+        answerDueInView = view.number();
         epochs.dropPrepared();
         migration.begin(proposal.token(), proposal.stack().transport());
     }
 
     /** Answers once it is known whether this member can run the proposed stack. Over the current transport, that is known immediately. */
     private void answerIfReady() {
-        if (owedFor == 0 || vote.pending().isEmpty() || context.phase() != Phase.MEMBER) {
+        if (answerDueInView == 0 || vote.pending().isEmpty() || context.phase() != Phase.MEMBER) {
             return;
         }
         StackEntry.Proposal proposal = vote.pending().get();
@@ -262,7 +262,7 @@ public final class StackChange implements MembershipListener {
                 .map(TransportMigration.Readiness::refused)
                 .or(() -> migration.readiness(state.view(), vote.endpoints()));
         if (readiness.isPresent()) {
-            owedFor = 0;
+            answerDueInView = 0;
             Optional<String> clash = readiness.get().refusal().or(() -> unauthorized(vote.origin(), proposal.again()));
             if (clash.isEmpty()) {
                 clash = prepare(proposal.stack(), state.view());
@@ -429,7 +429,7 @@ public final class StackChange implements MembershipListener {
 
         migration.drop();
         pauses.abandoned();
-        owedFor = 0;
+        answerDueInView = 0;
         unsent = null;
         fallen.ifPresent(token -> conclude(
                 token,

@@ -57,7 +57,7 @@ final class TransportMigration {
     private boolean announced;
     private long announceNanos = Long.MIN_VALUE;
     private long waitedNanos;
-    private long lookedNanos;
+    private long lastCheckNanos;
     private long inView;
     private int fewestMissing;
 
@@ -97,7 +97,7 @@ final class TransportMigration {
                     + ": configure one with that name there");
             return;
         }
-        lookedNanos = context.now();
+        lastCheckNanos = context.now();
         waitedNanos = 0;
         ours = paths.at(to).isEmpty();
         // Opening one binds a port.
@@ -143,8 +143,8 @@ final class TransportMigration {
     /** Counts only time in which this node was running: while it was paused itself, what it waits for could not reach it. */
     private void passTime() {
         long now = context.now();
-        waitedNanos += Math.min(now - lookedNanos, retryNanos);
-        lookedNanos = now;
+        waitedNanos += Math.min(now - lastCheckNanos, retryNanos);
+        lastCheckNanos = now;
     }
 
     /**

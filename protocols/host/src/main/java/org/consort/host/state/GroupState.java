@@ -98,9 +98,9 @@ public final class GroupState implements GroupSnapshot.Source {
         this.updatingModel = updatingModel;
         this.validator = new StackValidator(context);
         this.transport = mainPath().transport;
-        String configured = context.group().asked().protocol();
+        String configured = context.group().requestedSettings().protocol();
         Settings settings =
-                new Settings("group " + context.name(), context.group().asked().settings());
+                new Settings("group " + context.name(), context.group().requestedSettings().settings());
         this.stack = stackOf(
                         new ProtocolStack(configured, settings.under(configured).values()))
                 .orElse(new ResolvedStack(MissingProtocol.INSTANCE, settings, mainPath()));

@@ -147,7 +147,7 @@ public final class RetainedState {
         next = nextLine;
         others = Set.copyOf(of.otherNames());
         file = DivergenceLog.stateFile(
-                host.environment().dataDirectory(), host.asked().name(), of.view());
+                host.environment().dataDirectory(), host.requestedSettings().name(), of.view());
     }
 
     private void take(GroupState of) {
@@ -172,7 +172,7 @@ public final class RetainedState {
             position = LogPosition.NONE;
             LOG.warn(
                     "CONSORT-H305 group={} this node can't retain the group's state while it rejoins: {}",
-                    host.asked().name(),
+                    host.requestedSettings().name(),
                     why.toString());
         }
     }
@@ -360,12 +360,12 @@ public final class RetainedState {
             from.writeTo(to);
             host.status().diverged(to, entries);
             if (!from.outdatedModels().isEmpty()) {
-                LOG.error("CONSORT-H205 group={} {} lacks the last entries of the models {}, whose bundles were missing", host.asked().name(), to, from.outdatedModels());
+                LOG.error("CONSORT-H205 group={} {} lacks the last entries of the models {}, whose bundles were missing", host.requestedSettings().name(), to, from.outdatedModels());
             }
         } catch (IOException e) {
             LOG.error(
                     "CONSORT-H205 group={} the state that this node had retained can't be saved in {}",
-                    host.asked().name(),
+                    host.requestedSettings().name(),
                     to,
                     e);
         }

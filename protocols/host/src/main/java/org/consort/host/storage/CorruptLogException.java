@@ -3,7 +3,7 @@ package org.consort.host.storage;
 import java.io.IOException;
 import org.consort.host.runtime.Disk;
 
-/** What is on disk is not what was written and stable: this node must not continue from it. */
+/** Stable data on disk is missing or has changed, so this node must not continue from it. */
 public final class CorruptLogException extends IOException {
 
     private static final long serialVersionUID = 1L;

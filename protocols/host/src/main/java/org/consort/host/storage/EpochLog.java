@@ -45,10 +45,10 @@ public final class EpochLog {
 
     private long number;
     private long generation;
-    private long asked;
-    private long underWay = -1;
+    private long requested;
+    private long inFlight = -1;
     private long stable;
-    private long told;
+    private long reportedStable;
     private long bytes;
     private long waitingBytes;
     private long retryNanos = Long.MAX_VALUE;
@@ -68,7 +68,7 @@ public final class EpochLog {
     /** Why records don't count: a file was lost, or the first snapshot has failed. Empty again when a later snapshot is stable. */
     private String snapshotError = "";
 
-    /** What has to succeed before a batch is written. A failure counts as one of the disk. Storage executor. */
+    /** A step that has to succeed before a batch is written. A failure counts as one of the disk. Storage executor. */
     public interface Preparation {
 
         /** @param isNew whether the epoch log has no stable snapshot yet */
@@ -110,11 +110,11 @@ public final class EpochLog {
     }
 
     /** Continues after the records that were read from its files. */
-    public void goOnBehind(EpochLogFiles files) {
+    public void resumeAfter(EpochLogFiles files) {
         number = files.epochLog();
         bytes = files.bytes();
         begun = true;
-        executor.execute(() -> writer.goOnBehind(files));
+        executor.execute(() -> writer.resumeAfter(files));
     }
 
     /** Bytes stored since the last generation began. */
@@ -139,7 +139,7 @@ public final class EpochLog {
             begun = true;
             setErrors(writeError, "");
         }
-        tell();
+        reportStable();
     }
 
     /** A snapshot could not be saved. The disk counts as failing if the log has no earlier one, because it then confirms nothing. */
@@ -172,14 +172,14 @@ public final class EpochLog {
     }
 
     public long sync() {
-        asked++;
-        go();
-        return asked;
+        requested++;
+        startWrite();
+        return requested;
     }
 
     /** The number that the last sync was given. */
-    long asked() {
-        return asked;
+    long requested() {
+        return requested;
     }
 
     /** The last number up to which all is on disk, whether or not it counts yet. */
@@ -191,13 +191,13 @@ public final class EpochLog {
         // An attempt may take longer than the interval. If two succeeded, the second would count for the next batch.
         if (!writeError.isEmpty() && !isWriting && retryNanos == Long.MAX_VALUE) {
             retryNanos = nowNanos + RETRY_NANOS;
-        } else if (nowNanos >= retryNanos && underWay >= 0) {
+        } else if (nowNanos >= retryNanos && inFlight >= 0) {
             write(waiting.element());
         }
         if (begun && nowNanos >= nextCheckNanos) {
             nextCheckNanos = nowNanos + CHECK_NANOS;
             // A busy log checks before its next write, so that checks don't pile up behind a disk that hangs.
-            isCheckDue = underWay >= 0;
+            isCheckDue = inFlight >= 0;
             if (!isCheckDue) {
                 long snapshot = snapshotGeneration;
                 executor.execute(() -> checkFiles(snapshot));
@@ -227,19 +227,19 @@ public final class EpochLog {
         spare = null;
     }
 
-    private void go() {
-        if (underWay >= 0 || closed) {
+    private void startWrite() {
+        if (inFlight >= 0 || closed) {
             return;
         }
         if (!open.isEmpty()) {
             seal();
         }
         if (waiting.isEmpty()) {
-            stable = asked;
-            owner.onGroupThread(this::tell);
+            stable = requested;
+            owner.onGroupThread(this::reportStable);
             return;
         }
-        underWay = waiting.size() == 1 ? asked : stable;
+        inFlight = waiting.size() == 1 ? requested : stable;
         write(waiting.element());
     }
 
@@ -296,14 +296,14 @@ public final class EpochLog {
         waiting.remove(batch);
         waitingBytes -= batch.length();
         spare = batch.length() <= SPARE_BYTES ? batch : null;
-        stable = underWay;
-        underWay = -1;
+        stable = inFlight;
+        inFlight = -1;
         setErrors("", snapshotError);
-        tell();
-        if (!waiting.isEmpty() || stable < asked) {
-            go();
+        reportStable();
+        if (!waiting.isEmpty() || stable < requested) {
+            startWrite();
         }
-        if (underWay < 0 && open.isEmpty()) {
+        if (inFlight < 0 && open.isEmpty()) {
             executor.execute(writer::mark);
         }
     }
@@ -321,9 +321,9 @@ public final class EpochLog {
         }
     }
 
-    private void tell() {
-        if (begun && stable > told) {
-            told = stable;
+    private void reportStable() {
+        if (begun && stable > reportedStable) {
+            reportedStable = stable;
             owner.stored(this, stable);
         }
     }

@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.consort.spi.Slab;
 
-/** What was read of an epoch log: the snapshot to start with, and the records after it. */
+/** An epoch log as read from disk: the snapshot to start with, and the records after it. */
 public final class EpochLogFiles {
 
     /** Receives records. */
-    public interface Taker {
+    public interface RecordConsumer {
         /** One record, borrowed. */
         void record(Slab slab, int offset, int length);
     }
 
     /** A valid batch and the segment that it is in. */
-    record Kept(SegmentReader segment, SegmentReader.Good batch) {}
+    record Kept(SegmentReader segment, SegmentReader.ValidBatch batch) {}
 
     private final LogFileName snapshot;
     private final List<Kept> batches = new ArrayList<>();
@@ -55,7 +55,7 @@ public final class EpochLogFiles {
     }
 
     /** Hands out all records, oldest first. */
-    public void replay(Taker to) {
+    public void replay(RecordConsumer to) {
         SegmentReader of = null;
         Slab slab = Slab.of(ByteBuffer.allocate(0));
         for (Kept kept : batches) {
@@ -71,9 +71,9 @@ public final class EpochLogFiles {
         slab.release();
     }
 
-    void took(SegmentReader segment) {
+    void addBatches(SegmentReader segment) {
         long last = isEmpty() ? Long.MIN_VALUE : lastBatch();
-        for (SegmentReader.Good batch : segment.batches()) {
+        for (SegmentReader.ValidBatch batch : segment.batches()) {
             if (batch.number() > last) {
                 batches.add(new Kept(segment, batch));
             }
@@ -89,7 +89,7 @@ public final class EpochLogFiles {
         return next.isEmpty() || segment.first() <= next.getAsLong();
     }
 
-    void saw(LogFileName segment) {
+    void noteSegment(LogFileName segment) {
         lastSegment = Math.max(lastSegment, segment.segment());
         lastGeneration = Math.max(lastGeneration, segment.generation());
     }

@@ -38,7 +38,7 @@ final class LogCompactor {
     private @Nullable GroupSnapshot snapshot;
     private long token;
     private long notBeforeNanos = Long.MIN_VALUE;
-    private boolean again;
+    private boolean mustRetry;
     private boolean isRequested;
     private boolean closed;
     private boolean ended;
@@ -97,7 +97,7 @@ final class LogCompactor {
     private boolean isDue(GroupSnapshot.Source state) {
         boolean isLong = epochLog.bytes() > limitBytes();
         boolean further = state.lastIndex() > takenIndex;
-        return !ended && (again || isRequested || !epochLog.hasBegun() || isLong && further);
+        return !ended && (mustRetry || isRequested || !epochLog.hasBegun() || isLong && further);
     }
 
     /** Whether the writes outrun the snapshot in progress. A restart would have to read them, and the log before them. */
@@ -162,7 +162,7 @@ final class LogCompactor {
 
     private void done(long generation, long bytes) {
         step = Step.IDLE;
-        again = false;
+        mustRetry = false;
         if (!closed) {
             snapshotBytes = bytes;
             reserveSpace();
@@ -173,7 +173,7 @@ final class LogCompactor {
 
     private void failed(Throwable e) {
         step = Step.IDLE;
-        again = true;
+        mustRetry = true;
         notBeforeNanos = context.now() + RETRY_NANOS;
         LOG.warn("CONSORT-H406 group={} a snapshot can't be saved, retrying: {}", context.name(), e.toString());
         epochLog.snapshotFailed(e);

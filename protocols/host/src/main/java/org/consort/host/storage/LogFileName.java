@@ -31,7 +31,7 @@ record LogFileName(long epochLog, long generation, long segment) {
                 : Optional.empty();
     }
 
-    /** Whether it is an incomplete snapshot, which is worthless. */
+    /** Whether it is an incomplete snapshot, which can't be used. */
     static boolean isUnfinished(String name) {
         return name.endsWith(UNFINISHED);
     }

@@ -96,7 +96,7 @@ public final class LogFiles {
         return disk.names().stream().anyMatch(name -> name.startsWith(ASIDE));
     }
 
-    /** From now on there is a log, and it is damage if its snapshots are missing. */
+    /** Marks that a log exists. From now on, missing snapshots indicate corruption. */
     static void mark(Disk disk) throws IOException {
         if (!disk.names().contains(MARK)) {
             disk.create(MARK).close();
@@ -158,11 +158,11 @@ public final class LogFiles {
         disk.forceNames();
     }
 
-    private interface Which {
+    private interface FileFilter {
         boolean test(LogFileName file);
     }
 
-    private static void drop(Disk disk, Which which) throws IOException {
+    private static void drop(Disk disk, FileFilter which) throws IOException {
         // Snapshots first, and durably: a snapshot without its log would look like damage.
         boolean any = false;
         for (String name : disk.names()) {
@@ -201,7 +201,7 @@ public final class LogFiles {
         EpochLogFiles epochLog = new EpochLogFiles(snapshot);
         for (String name : names) {
             Optional<LogFileName> file = LogFileName.segmentOf(name).filter(f -> f.epochLog() == snapshot.epochLog());
-            file.ifPresent(epochLog::saw);
+            file.ifPresent(epochLog::noteSegment);
             file.filter(f -> f.generation() >= snapshot.generation()).ifPresent(f -> files.put(f.segment(), f));
         }
         List<LogFileName> order = List.copyOf(files.values());
@@ -233,13 +233,13 @@ public final class LogFiles {
                 name,
                 segment,
                 "batch " + segment.next() + " is invalid, although later batches were written");
-        epochLog.took(segment);
+        epochLog.addBatches(segment);
     }
 
     private void refuseUnless(boolean fine, LogFileName name, SegmentReader segment, String what)
             throws CorruptLogException {
         if (!fine) {
-            throw new CorruptLogException(disk, name.text(), segment.goodBytes(), what);
+            throw new CorruptLogException(disk, name.text(), segment.validBytes(), what);
         }
     }
 

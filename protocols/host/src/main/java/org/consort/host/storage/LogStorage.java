@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class LogStorage implements EpochLog.Owner {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogStorage.class);
-    private static final long LOOK_NANOS = 1_000_000_000L;
+    private static final long QUARANTINE_CHECK_NANOS = 1_000_000_000L;
 
     private record Kept(EpochLog epochLog, Protocol machine) {}
 
@@ -49,7 +49,7 @@ public final class LogStorage implements EpochLog.Owner {
 
     private int copies;
     private boolean hasQuarantine;
-    private long lookNanos = Long.MIN_VALUE;
+    private long nextCheckNanos = Long.MIN_VALUE;
 
     /** @param snapshotStored runs whenever a snapshot is on disk */
     public LogStorage(MemberContext context, Runnable snapshotStored) {
@@ -80,7 +80,7 @@ public final class LogStorage implements EpochLog.Owner {
         for (String prefix = dueCopies.peek(); prefix != null; prefix = dueCopies.peek()) {
             LogFiles.copyAside(disk, prefix);
             dueCopies.remove();
-            context.execute(() -> lookNanos = Long.MIN_VALUE);
+            context.execute(() -> nextCheckNanos = Long.MIN_VALUE);
         }
     }
 
@@ -119,7 +119,7 @@ public final class LogStorage implements EpochLog.Owner {
     /** Reopens the epoch log of a machine that is recovered from it. */
     public EpochLog reopen(EpochLogFiles files, Protocol machine) {
         EpochLog epochLog = new EpochLog(files.lastGeneration(), folder, this);
-        epochLog.goOnBehind(files);
+        epochLog.resumeAfter(files);
         all.add(new Kept(epochLog, machine));
         present = new LogCompactor(context, disk, epochLog, machine, true, snapshotStored);
         return epochLog;
@@ -131,7 +131,10 @@ public final class LogStorage implements EpochLog.Owner {
         return compactor != null && compactor.isOutrun();
     }
 
-    /** True if what the current machine has said would survive a crash by now, or never will, since the machine keeps no records. */
+    /**
+     * True if what the current machine has sent would survive a crash by now, or never will, since the machine keeps no
+     * records.
+     */
     public boolean hasBegun() {
         LogCompactor compactor = present;
         return !awaited && (compactor == null || compactor.epochLog().hasBegun());
@@ -170,8 +173,8 @@ public final class LogStorage implements EpochLog.Owner {
                 disk.forceNames();
             });
         }
-        if (nowNanos >= lookNanos && context.phase() == Phase.MEMBER && isDurable()) {
-            lookForQuarantine();
+        if (nowNanos >= nextCheckNanos && context.phase() == Phase.MEMBER && isDurable()) {
+            checkQuarantine();
         }
         for (Kept kept : all) {
             kept.epochLog().tick(nowNanos);
@@ -184,7 +187,7 @@ public final class LogStorage implements EpochLog.Owner {
     }
 
     /** Closes the epoch logs of machines that are gone. Their files stay. */
-    public void leaveOlder() {
+    public void closeOlder() {
         LogCompactor compactor = present;
         older = all.removeIf(kept -> {
             boolean old = compactor == null || kept.epochLog() != compactor.epochLog();
@@ -200,7 +203,7 @@ public final class LogStorage implements EpochLog.Owner {
      * more.
      */
     public void dropOlder() {
-        leaveOlder();
+        closeOlder();
         older = false;
         LogCompactor compactor = present;
         if (compactor != null) {
@@ -312,21 +315,21 @@ public final class LogStorage implements EpochLog.Owner {
                 : "";
     }
 
-    /** Looks once, and then every second for as long as there is one. */
-    private void lookForQuarantine() {
-        lookNanos = Long.MAX_VALUE;
+    /** Checks once, and then every second while a log is in quarantine. */
+    private void checkQuarantine() {
+        nextCheckNanos = Long.MAX_VALUE;
         folder.executor().execute(() -> {
             try {
                 boolean found = disk.names().stream().anyMatch(name -> name.startsWith(LogFiles.QUARANTINE));
-                context.execute(() -> looked(found, found));
+                context.execute(() -> onQuarantineChecked(found, found));
             } catch (IOException e) {
-                context.execute(() -> looked(hasQuarantine, true));
+                context.execute(() -> onQuarantineChecked(hasQuarantine, true));
             }
         });
     }
 
-    private void looked(boolean found, boolean looksAgain) {
-        lookNanos = looksAgain ? context.now() + LOOK_NANOS : Long.MAX_VALUE;
+    private void onQuarantineChecked(boolean found, boolean checksAgain) {
+        nextCheckNanos = checksAgain ? context.now() + QUARANTINE_CHECK_NANOS : Long.MAX_VALUE;
         if (hasQuarantine != found) {
             hasQuarantine = found;
             context.statusChanged();

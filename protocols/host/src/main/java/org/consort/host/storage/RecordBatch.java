@@ -21,7 +21,7 @@ public final class RecordBatch {
     static final int MAGIC = 0x42_54_53_43;
     static final int HEADER_BYTES = 24;
     static final int RECORD_HEADER_BYTES = 8;
-    /** No batch is longer: what waits is bounded by the protocol's windows. */
+    /** The maximum size of a batch. The protocol's windows bound the pending records. */
     static final int LIMIT_BYTES = 1 << 30;
 
     private static final int INITIAL_BYTES = 1 << 12;
@@ -71,7 +71,7 @@ public final class RecordBatch {
     /** Appends a record. */
     public void add(Frame record) {
         int length = record.length();
-        room(RECORD_HEADER_BYTES + length);
+        ensureCapacity(RECORD_HEADER_BYTES + length);
         bytes.putInt(length).putInt(0);
         record.writeTo(bytes);
         records++;
@@ -110,7 +110,7 @@ public final class RecordBatch {
         return (int) crc.getValue();
     }
 
-    /** The place is within the batch, so that records can't change places. */
+    /** The checksum covers the position within the batch, so that reordered records are detected. */
     static int crcOfRecord(CRC32C crc, long number, int place, ByteBuffer record) {
         ByteBuffer salt = ByteBuffer.allocate(Long.BYTES + 2 * Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         salt.putLong(number).putInt(place).putInt(record.remaining()).flip();
@@ -120,7 +120,7 @@ public final class RecordBatch {
         return (int) crc.getValue();
     }
 
-    private void room(int more) {
+    private void ensureCapacity(int more) {
         if (bytes.remaining() >= more) {
             return;
         }

@@ -19,11 +19,11 @@ final class SegmentReader {
     record RecordRange(int offset, int length) {}
 
     /** A batch: its number, its records, and where it is. */
-    record Good(long number, List<RecordRange> records, int from, int to) {}
+    record ValidBatch(long number, List<RecordRange> records, int from, int to) {}
 
     private final ByteBuffer bytes;
     private final CRC32C crc = new CRC32C();
-    private final List<Good> good = new ArrayList<>();
+    private final List<ValidBatch> good = new ArrayList<>();
     private boolean begun;
     private long first;
     private int end;
@@ -74,7 +74,7 @@ final class SegmentReader {
     }
 
     /** The offset at which the valid batches end. */
-    int goodBytes() {
+    int validBytes() {
         return end;
     }
 
@@ -82,7 +82,7 @@ final class SegmentReader {
         return begun && end == bytes.capacity();
     }
 
-    List<Good> batches() {
+    List<ValidBatch> batches() {
         return good;
     }
 
@@ -91,7 +91,7 @@ final class SegmentReader {
     }
 
     /** A batch as it was written. */
-    ByteBuffer bytesOf(Good batch) {
+    ByteBuffer bytesOf(ValidBatch batch) {
         return bytes.slice(batch.from(), batch.to() - batch.from());
     }
 
@@ -136,7 +136,7 @@ final class SegmentReader {
             int record = body + length - at < RecordBatch.RECORD_HEADER_BYTES ? -1 : bytes.getInt(at);
             if (record < 0
                     || record > body + length - at - RecordBatch.RECORD_HEADER_BYTES
-                    || !isGood(from, at, record)) {
+                    || !isValid(from, at, record)) {
                 return false;
             }
             records.add(new RecordRange(at + RecordBatch.RECORD_HEADER_BYTES, record));
@@ -150,12 +150,12 @@ final class SegmentReader {
             end = at;
             return true;
         }
-        good.add(new Good(next(), records, from, at));
+        good.add(new ValidBatch(next(), records, from, at));
         end = at;
         return true;
     }
 
-    private boolean isGood(int batch, int at, int length) {
+    private boolean isValid(int batch, int at, int length) {
         ByteBuffer record = bytes.slice(at + RecordBatch.RECORD_HEADER_BYTES, length);
         return bytes.getInt(at + 4) == RecordBatch.crcOfRecord(crc, next(), at - batch, record);
     }

@@ -31,7 +31,7 @@ public final class SegmentWriter {
     private long number = 1;
     private long bytes;
     private boolean holdsStable;
-    private @Nullable ByteBuffer unproven;
+    private @Nullable ByteBuffer batchToRewrite;
 
     /**
      * Writes a new epoch log, with the next number that no file and no other writer has.
@@ -49,12 +49,12 @@ public final class SegmentWriter {
      * Continues after what was read of an epoch log. Its last batch is written once more: it could be read, but an
      * fsync that failed may have left it in memory only.
      */
-    public void goOnBehind(EpochLogFiles files) {
+    public void resumeAfter(EpochLogFiles files) {
         epochLog = files.epochLog();
         lastEpochLog.accumulateAndGet(epochLog, Math::max);
         segment = files.lastSegment();
         number = files.lastBatch();
-        unproven = files.lastBatchBytes();
+        batchToRewrite = files.lastBatchBytes();
     }
 
     /**
@@ -68,10 +68,10 @@ public final class SegmentWriter {
             begin(batch.generation());
         }
         try {
-            ByteBuffer again = unproven;
+            ByteBuffer again = batchToRewrite;
             if (again != null) {
                 force(List.of(again.duplicate()));
-                unproven = null;
+                batchToRewrite = null;
             }
             force(batch.sealed(number));
         } catch (IOException | RuntimeException | Error e) {

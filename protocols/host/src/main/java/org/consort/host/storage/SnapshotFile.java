@@ -9,8 +9,8 @@ import java.util.zip.CRC32C;
 import org.consort.host.runtime.Disk;
 
 /**
- * A snapshot of a group's state on disk: {@code magic 8}, what is written to it, {@code length 8 | crc 4}. It gets its name
- * when all of it is stable.
+ * A snapshot of a group's state on disk: {@code magic 8}, the content, {@code length 8 | crc 4}. It gets its final name
+ * once it is completely stable.
  */
 public final class SnapshotFile {
 
@@ -21,7 +21,7 @@ public final class SnapshotFile {
 
     /** Writes the content. */
     public interface Content {
-        /** Writes all of it. */
+        /** Writes the whole content. */
         void writeTo(OutputStream out) throws IOException;
     }
 
@@ -51,7 +51,7 @@ public final class SnapshotFile {
     }
 
     /**
-     * Writes it, without its name yet.
+     * Writes the snapshot under a temporary name.
      *
      * @return its length in bytes
      */
@@ -77,7 +77,7 @@ public final class SnapshotFile {
         }
     }
 
-    /** Gives it its name: from now on, recovery begins with it. */
+    /** Renames the file to its final name. From now on, recovery begins with it. */
     public void publish() throws IOException {
         disk.rename(name.unfinished(), name.text());
         disk.forceNames();
@@ -85,9 +85,9 @@ public final class SnapshotFile {
     }
 
     /**
-     * Reads one.
+     * Reads the snapshot.
      *
-     * @throws CorruptLogException if it is not what was written
+     * @throws CorruptLogException if it is corrupt
      */
     public static <T> T read(Disk disk, String file, Use<T> use) throws IOException {
         long length = check(disk, file);

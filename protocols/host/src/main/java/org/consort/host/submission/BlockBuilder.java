@@ -42,7 +42,7 @@ final class BlockBuilder {
     final PendingOutcomes outcomes = new PendingOutcomes();
     private final SlabPool pool;
     private final Deque<Segment> segments = new ArrayDeque<>();
-    /** What was lent for submissions that are not all delivered, the oldest first. */
+    /** The slabs that still contain undelivered submissions, oldest first. */
     private final Deque<Lent> lent = new ArrayDeque<>();
 
     private long nextSeq = 1;
@@ -127,7 +127,7 @@ final class BlockBuilder {
         lastToTake = Long.MAX_VALUE;
     }
 
-    /** Whether all that may be taken now was. */
+    /** Whether all entries before the hold have been taken. */
     boolean isHeld() {
         return handedSeq >= lastToTake;
     }
@@ -152,15 +152,18 @@ final class BlockBuilder {
         return handedSeq;
     }
 
-    /** What waits in the oldest slab, up to the entry that reaches this positive size. On the group's thread. */
-    Taken take(int origin, int mostBytes) {
+    /**
+     * Takes the pending entries of the oldest slab, up to the entry that reaches this positive size. On the group's
+     * thread.
+     */
+    Taken take(int origin, int maxBytes) {
         while (true) {
             Segment first = segments.peekFirst();
             if (first == null) {
                 return Taken.NONE;
             }
             if (first.taken < first.filled) {
-                return take(first, origin, mostBytes);
+                return take(first, origin, maxBytes);
             }
             if (!first.closed) {
                 return Taken.NONE;
@@ -170,11 +173,11 @@ final class BlockBuilder {
         }
     }
 
-    private Taken take(Segment first, int origin, int mostBytes) {
+    private Taken take(Segment first, int origin, int maxBytes) {
         int entries = first.entries;
         int length = first.filled - first.taken;
-        if (length > mostBytes) {
-            for (entries = 0, length = 0; length < mostBytes; entries++) {
+        if (length > maxBytes) {
+            for (entries = 0, length = 0; length < maxBytes; entries++) {
                 length += Entries.HEADER + Entries.length(first.slab.bytes(), first.taken + length);
             }
         }

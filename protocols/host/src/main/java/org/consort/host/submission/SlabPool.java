@@ -57,7 +57,7 @@ public final class SlabPool {
         private boolean counts = true;
 
         private Loan(ByteBuffer memory) {
-            this.slab = Slab.of(memory, this::back);
+            this.slab = Slab.of(memory, this::recycle);
         }
 
         /** The slab no longer counts towards the limit, even if somebody still holds it: its holders have to limit what they keep. */
@@ -71,7 +71,7 @@ public final class SlabPool {
             }
         }
 
-        private void back(ByteBuffer memory) {
+        private void recycle(ByteBuffer memory) {
             lock.lock();
             try {
                 settle();

@@ -64,8 +64,8 @@ public final class SubmissionPacer {
     public void submitted(int bytes, long nowNanos) {
         if (nowNanos < untilNanos) {
             long fromNanos = Math.max(nextNanos, nowNanos - SECOND / BLOCKS_PER_SECOND);
-            long mostNanos = nowNanos - sinceNanos < LATER_NANOS ? FIRST_WAIT_NANOS : LATER_WAIT_NANOS;
-            nextNanos = fromNanos + Math.min(mostNanos, bytes * SECOND / bytesPerSecond);
+            long maxNanos = nowNanos - sinceNanos < LATER_NANOS ? FIRST_WAIT_NANOS : LATER_WAIT_NANOS;
+            nextNanos = fromNanos + Math.min(maxNanos, bytes * SECOND / bytesPerSecond);
         }
     }
 

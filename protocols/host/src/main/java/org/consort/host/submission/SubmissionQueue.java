@@ -215,12 +215,12 @@ public final class SubmissionQueue {
         }
     }
 
-    /** From now on submissions are taken. */
+    /** Starts to accept submissions. */
     public void open() {
         refuse(null);
     }
 
-    /** From now on submissions are rejected with this; those taken stay. */
+    /** Rejects further submissions with this outcome. Accepted ones stay in the queue. */
     public void refuse(Reason reason, String why) {
         refuse(new Outcome.NotExecuted<>(reason, why));
     }
@@ -247,9 +247,9 @@ public final class SubmissionQueue {
     /**
      * The next block of a level, if anything waits: borrowed until the next call of this. Group's thread only.
      *
-     * @param mostBytes positive; the entry that reaches this size is the block's last
+     * @param maxBytes positive; the entry that reaches this size is the block's last
      */
-    public Optional<Block> take(Delivery level, int origin, int mostBytes) {
+    public Optional<Block> take(Delivery level, int origin, int maxBytes) {
         settle();
         lock.lock();
         try {
@@ -257,7 +257,7 @@ public final class SubmissionQueue {
                 return Optional.empty();
             }
             woken = false;
-            BlockBuilder.Taken taken = levels[level.ordinal()].take(origin, mostBytes);
+            BlockBuilder.Taken taken = levels[level.ordinal()].take(origin, maxBytes);
             Block block = taken.block();
             if (block == null) {
                 return Optional.empty();
@@ -279,7 +279,7 @@ public final class SubmissionQueue {
         }
     }
 
-    /** What comes next does not share a block with what waits. */
+    /** Makes the next submission start a new block. */
     public void breakBlock(Delivery level) {
         lock.lock();
         try {
@@ -289,7 +289,7 @@ public final class SubmissionQueue {
         }
     }
 
-    /** What is submitted from now on is not taken before {@link #release}; what waits already is. */
+    /** Holds back later submissions until {@link #release}. Those that are already queued can still be taken. */
     public void hold() {
         lock.lock();
         try {
@@ -455,7 +455,7 @@ public final class SubmissionQueue {
         }
     }
 
-    /** Whether anything waits: a look without the lock. Group's thread. */
+    /** Whether any submission is queued. Does not take the lock. Group's thread. */
     public boolean hasWaiting() {
         return waiting > 0;
     }

@@ -26,8 +26,8 @@ public final class ChunkReceiver {
     /** The joiner that the stream belongs to. */
     public interface Owner {
         /**
-         * Reports to the sponsor how far the stream is processed. Called again and again with the last credit, in case
-         * it was lost.
+         * Reports to the sponsor how far the stream is processed. Called repeatedly with the last credit, in case it
+         * was lost.
          */
         void credit(Credit credit);
 
@@ -169,7 +169,10 @@ public final class ChunkReceiver {
         return expected;
     }
 
-    /** Tells the sponsor how far the stream has come. To be called after each chunk, and at every tick in case a credit was lost. */
+    /**
+     * Reports the joiner's progress to the sponsor. To be called after each chunk, and at every tick in case a credit
+     * was lost.
+     */
     public void credit() {
         long read = snapshot.consumed();
         long processed = mayBlock && read < snapshotBytes ? read : expected - tail.position();

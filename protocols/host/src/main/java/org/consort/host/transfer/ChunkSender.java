@@ -110,7 +110,7 @@ public final class ChunkSender {
         written = snapshotBytes;
         pump();
         if (snapshotBytes == 0) {
-            remind();
+            sendTailProbe();
         }
     }
 
@@ -202,12 +202,12 @@ public final class ChunkSender {
         return congestion.roundTripNanos();
     }
 
-    /** What the joiner has received. */
+    /** The offset up to which the joiner has received the stream. */
     public long confirmed() {
         return confirmed;
     }
 
-    /** What the joiner has restored or applied. */
+    /** The offset up to which the joiner has restored or applied the stream. */
     public long processed() {
         return processed;
     }
@@ -262,10 +262,10 @@ public final class ChunkSender {
     }
 
     /**
-     * Says how far the stream has come, in an empty chunk, as long as not all of it is confirmed: if a link broke and lost the last
+     * Sends the current offset in an empty chunk while some bytes are unconfirmed: if a link broke and lost the last
      * chunk, the joiner would not notice otherwise that something is missing. To be called periodically.
      */
-    public void remind() {
+    public void sendTailProbe() {
         boolean isEmpty = isWritten() && end() == 0;
         if (!closed && (sent > confirmed || isEmpty)) {
             wire.chunk(new Chunk(sent, end(), snapshotBytes, followed, ByteBuffer.allocate(0)));

@@ -12,7 +12,7 @@ package org.consort.host.transfer;
  */
 public final class CongestionWindow {
 
-    private static final long LEAST_BYTES = 1 << 14;
+    private static final long MIN_BYTES = 1 << 14;
     private static final long FIRST_BYTES = 1 << 15;
     private static final long QUEUE_NANOS = 25_000_000L;
     private static final long BUSY_QUEUE_NANOS = 100_000_000L;
@@ -20,7 +20,7 @@ public final class CongestionWindow {
     private static final int CHUNKS = 8;
     private static final long NONE = Long.MAX_VALUE;
 
-    private final long mostBytes;
+    private final long maxBytes;
     private long bytes = FIRST_BYTES;
     private long baseNanos = NONE;
 
@@ -33,8 +33,8 @@ public final class CongestionWindow {
     private long lateTripNanos;
     private long lateBytes;
 
-    public CongestionWindow(long mostBytes) {
-        this.mostBytes = mostBytes;
+    public CongestionWindow(long maxBytes) {
+        this.maxBytes = maxBytes;
     }
 
     public long bytes() {
@@ -89,7 +89,7 @@ public final class CongestionWindow {
         long fittingBytes = (long) ((double) timedBytes * allowedNanos / tripNanos);
         if (tripNanos <= allowedNanos) {
             lateSinceNanos = NONE;
-            bytes = Math.max(bytes, Math.min(fittingBytes, Math.min(2 * bytes, mostBytes)));
+            bytes = Math.max(bytes, Math.min(fittingBytes, Math.min(2 * bytes, maxBytes)));
         } else {
             late(tripNanos, fittingBytes, nowNanos);
         }
@@ -106,11 +106,11 @@ public final class CongestionWindow {
         lateBytes = Math.max(lateBytes, fittingBytes);
         if (nowNanos - lateSinceNanos >= INTERVAL_NANOS) {
             lateSinceNanos = NONE;
-            if (bytes == LEAST_BYTES) {
+            if (bytes == MIN_BYTES) {
                 // Others cause this delay. Giving way any longer would starve the transfer.
                 baseNanos = lateTripNanos;
             }
-            bytes = Math.max(LEAST_BYTES, Math.min(bytes, lateBytes));
+            bytes = Math.max(MIN_BYTES, Math.min(bytes, lateBytes));
         }
     }
 }

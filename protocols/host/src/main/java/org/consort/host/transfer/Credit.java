@@ -1,7 +1,7 @@
 package org.consort.host.transfer;
 
 /**
- * What a joiner confirms of its stream. Each credit contains everything that the earlier ones said, so only the last one has to arrive.
+ * A joiner's acknowledgement of its stream. Credits are cumulative, so only the last one has to arrive.
  *
  * @param received everything below this offset has arrived, and the sponsor may forget it
  * @param processed everything below this offset is restored or applied, and the sponsor may send one window more

@@ -20,7 +20,7 @@ public final class JoinThrottle {
     /** The joiner's speed is a moving average of about this many measurements. */
     private static final int SAMPLES = 3;
 
-    private final long leastBytesPerSecond;
+    private final long minBytesPerSecond;
 
     /** When each member that has written within the last second did so last, by its ordinal. */
     private final Map<Integer, Long> writers = new HashMap<>();
@@ -38,9 +38,9 @@ public final class JoinThrottle {
     private long releaseNanos;
     private long limit = UNLIMITED;
 
-    /** @param leastBytesPerSecond the lowest limit */
-    public JoinThrottle(long leastBytesPerSecond, long nowNanos) {
-        this.leastBytesPerSecond = leastBytesPerSecond;
+    /** @param minBytesPerSecond the lowest limit */
+    public JoinThrottle(long minBytesPerSecond, long nowNanos) {
+        this.minBytesPerSecond = minBytesPerSecond;
         this.progressNanos = nowNanos;
         this.keptUpNanos = nowNanos;
         this.releaseNanos = nowNanos;
@@ -78,7 +78,7 @@ public final class JoinThrottle {
         if (nowNanos - progressNanos >= STALL_NANOS) {
             limit = UNLIMITED;
         } else if (excessBytes > 0 && isDue) {
-            limit = Math.max(leastBytesPerSecond, bytesPerSecond / (isFarBehind ? 4 : 2)) / Math.max(1, writers.size());
+            limit = Math.max(minBytesPerSecond, bytesPerSecond / (isFarBehind ? 4 : 2)) / Math.max(1, writers.size());
             // The limit stays for a while after the joiner has caught up, or it would fall behind before it is
             // admitted.
             releaseNanos = nowNanos + SECOND;

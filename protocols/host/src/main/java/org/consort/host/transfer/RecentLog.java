@@ -20,7 +20,7 @@ public final class RecentLog {
     private static final int SEGMENT_BYTES = (1 << 20) - 64;
 
     private static final int SMALLEST_SEGMENT_BYTES = 1 << 13;
-    private static final int SEGMENTS_AT_LEAST = 8;
+    private static final int MIN_SEGMENTS = 8;
     private static final int POSITION_BODY_BYTES = 2 * Long.BYTES;
     private static final int POSITION_BYTES = LogTail.HEADER + POSITION_BODY_BYTES;
 
@@ -105,7 +105,7 @@ public final class RecentLog {
 
     private @Nullable Segment addSegment(int needed) {
         long limitBytes = limit.getAsLong();
-        int fitting = (int) Math.min(SEGMENT_BYTES, limitBytes / SEGMENTS_AT_LEAST);
+        int fitting = (int) Math.min(SEGMENT_BYTES, limitBytes / MIN_SEGMENTS);
         if (fitting != segmentBytes) {
             segmentBytes = fitting;
             spare.clear();

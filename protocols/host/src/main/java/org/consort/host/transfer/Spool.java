@@ -144,7 +144,7 @@ public final class Spool extends OutputStream {
 
             @Override
             public int read() throws IOException {
-                if (next == piece.length && !more()) {
+                if (next == piece.length && !fill()) {
                     return -1;
                 }
                 return piece[next++] & 0xff;
@@ -155,7 +155,7 @@ public final class Spool extends OutputStream {
                 if (length == 0) {
                     return 0;
                 }
-                if (next == piece.length && !more()) {
+                if (next == piece.length && !fill()) {
                     return -1;
                 }
                 int part = Math.min(length, piece.length - next);
@@ -164,7 +164,7 @@ public final class Spool extends OutputStream {
                 return part;
             }
 
-            private boolean more() throws IOException {
+            private boolean fill() throws IOException {
                 piece = Spool.this.read(at, PIECE_BYTES);
                 at += piece.length;
                 next = 0;

@@ -130,7 +130,7 @@ public final class StreamFraming {
             if (length == 0) {
                 return 0;
             }
-            if (!more()) {
+            if (!hasMore()) {
                 return -1;
             }
             int some = in.read(into, offset, Math.min(length, left));
@@ -141,7 +141,7 @@ public final class StreamFraming {
             return some;
         }
 
-        private boolean more() throws IOException {
+        private boolean hasMore() throws IOException {
             if (left == 0 && !over) {
                 left = readInt32(in);
                 over = left == 0;

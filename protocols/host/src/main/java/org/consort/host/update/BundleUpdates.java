@@ -163,7 +163,7 @@ public final class BundleUpdates {
                 .exceptionally(failure -> {
                     LOG.error(
                             "CONSORT-H606 group={} a module can't be replaced in place",
-                            host.asked().name(),
+                            host.requestedSettings().name(),
                             failure);
                     return false;
                 });
@@ -208,11 +208,11 @@ public final class BundleUpdates {
         if (slot.isEmpty() || !slot.get().isEnabled()) {
             return install(factory);
         }
-        if (!slot.get().suits(factory)) {
+        if (!slot.get().isCompatibleWith(factory)) {
             LOG.warn(
                     "CONSORT-H607 group={} model={} its new version has a different API type: this node leaves"
                             + " and rejoins",
-                    host.asked().name(),
+                    host.requestedSettings().name(),
                     factory.name());
             return CompletableFuture.completedFuture(false);
         }
@@ -223,7 +223,7 @@ public final class BundleUpdates {
                         .findFirst()
                         .flatMap(each -> next.below(each.level())));
         if (clash.isPresent()) {
-            LOG.error("CONSORT-H605 group={} {}", host.asked().name(), clash.get());
+            LOG.error("CONSORT-H605 group={} {}", host.requestedSettings().name(), clash.get());
             running.get()
                     .ifPresent(member -> member.context()
                             .execute(() ->
@@ -248,14 +248,14 @@ public final class BundleUpdates {
         if (!allowed.isEmpty() && !allowed.contains(factory.name())) {
             LOG.info(
                     "group={} model={} is not used, because the setting 'abstractions' does not list it",
-                    host.asked().name(),
+                    host.requestedSettings().name(),
                     factory.name());
             return CompletableFuture.completedFuture(true);
         }
         try {
             models.install(factory);
         } catch (RuntimeException | LinkageError e) {
-            ModelBundleUpdates.logIgnored(host.asked().name(), factory.name(), e);
+            ModelBundleUpdates.logIgnored(host.requestedSettings().name(), factory.name(), e);
             return CompletableFuture.completedFuture(true);
         }
         CompletableFuture<Boolean> ready = new CompletableFuture<>();
@@ -361,11 +361,11 @@ public final class BundleUpdates {
             return CompletableFuture.completedFuture(true);
         }
         UpdatableTransport any = transports.get(0);
-        if (!any.suits(transport)) {
+        if (!any.isCompatibleWith(transport)) {
             LOG.warn(
                     "CONSORT-H608 group={} transport={} has a new address, {} instead of {}: this node leaves"
                             + " and rejoins",
-                    host.asked().name(),
+                    host.requestedSettings().name(),
                     any.type(),
                     transport.address(),
                     any.address());
@@ -400,7 +400,7 @@ public final class BundleUpdates {
 
     private synchronized void startTimeout(String what) {
         long limit = host.settings().replaceNanos();
-        LOG.info("group={} {} is being replaced", host.asked().name(), what);
+        LOG.info("group={} {} is being replaced", host.requestedSettings().name(), what);
         limits.put(what, host.environment().after(limit, () -> timedOut(what, limit)));
     }
 

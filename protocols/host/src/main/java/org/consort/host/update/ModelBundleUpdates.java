@@ -39,7 +39,7 @@ public final class ModelBundleUpdates {
 
     private static final Logger LOG = LoggerFactory.getLogger(ModelBundleUpdates.class);
     private static final long DRAIN_NANOS = 2_000_000_000L;
-    private static final long LOOK_NANOS = 2_000_000L;
+    private static final long POLL_NANOS = 2_000_000L;
     private static final int BUFFER_BYTES = 1 << 16;
 
     /** A model that is being updated, or is about to be. */
@@ -49,7 +49,7 @@ public final class ModelBundleUpdates {
         final Spool state = new Spool(context.environment().dataDirectory().unrestricted());
         Optional<CompletableFuture<Boolean>> back = Optional.empty();
         boolean settled;
-        boolean hurried;
+        boolean isOverdue;
         long index;
 
         /** Transfer executor. */
@@ -251,7 +251,7 @@ public final class ModelBundleUpdates {
 
     private void drain(Update update) {
         if (context(update).isEntered()) {
-            context.environment().after(LOOK_NANOS, () -> context.execute(() -> drain(update)));
+            context.environment().after(POLL_NANOS, () -> context.execute(() -> drain(update)));
             return;
         }
         var unused = submissions
@@ -263,7 +263,7 @@ public final class ModelBundleUpdates {
     }
 
     private void drainTimedOut(Update update) {
-        update.hurried = true;
+        update.isOverdue = true;
         if (update.settled || !update.slot.isEnabled()) {
             saveWhenIdle(update);
         } else if (!update.gone.isDone()) {
@@ -298,8 +298,8 @@ public final class ModelBundleUpdates {
             return;
         }
         StateMachine machine = machine(update);
-        if (machine.isAwaited() && !update.hurried) {
-            context.environment().after(LOOK_NANOS, () -> context.execute(() -> saveWhenIdle(update)));
+        if (machine.isAwaited() && !update.isOverdue) {
+            context.environment().after(POLL_NANOS, () -> context.execute(() -> saveWhenIdle(update)));
         } else {
             save(update, machine);
         }

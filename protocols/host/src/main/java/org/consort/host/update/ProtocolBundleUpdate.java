@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class ProtocolBundleUpdate implements MembershipListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProtocolBundleUpdate.class);
-    private static final long AGAIN_NANOS = 50_000_000L;
+    private static final long RETRY_NANOS = 50_000_000L;
 
     private final MemberContext context;
     private final GroupState state;
@@ -38,8 +38,8 @@ public final class ProtocolBundleUpdate implements MembershipListener {
     private final StackChange stackChange;
     private final TransportBundleUpdate transportUpdate;
     private final Map<ProtocolFactory, CompletableFuture<Boolean>> removals = new LinkedHashMap<>();
-    private boolean asking;
-    private long askAgainNanos;
+    private boolean isProposing;
+    private long nextProposalNanos;
 
     public ProtocolBundleUpdate(
             MemberContext context,
@@ -92,19 +92,19 @@ public final class ProtocolBundleUpdate implements MembershipListener {
             return unused;
         });
         boolean runs = removals.keySet().stream().anyMatch(epochs::isRunning);
-        if (runs && !asking && !epochs.isEnding() && nowNanos >= askAgainNanos) {
+        if (runs && !isProposing && !epochs.isEnding() && nowNanos >= nextProposalNanos) {
             proposeEpoch();
         }
     }
 
     /** Proposes that the group continues in another epoch with the same stack. */
     private void proposeEpoch() {
-        asking = true;
+        isProposing = true;
         CompletableFuture<Outcome<StackChangeResult>> outcome = new CompletableFuture<>();
         stackChange.proposeSameStack(outcome);
         var unused = outcome.thenAccept(decided -> context.execute(() -> {
-            asking = false;
-            askAgainNanos = context.now() + AGAIN_NANOS;
+            isProposing = false;
+            nextProposalNanos = context.now() + RETRY_NANOS;
             if (!(decided instanceof Outcome.Done)) {
                 LOG.info("group={} no epoch for the new version of the protocol yet: {}", context.name(), decided);
             }

@@ -155,11 +155,11 @@ public final class TransportBundleUpdate {
         }
     }
 
-    /** Announces to the members that this one will be silent on purpose, for at most {@code mostNanos}. */
-    public void announcePause(long mostNanos) {
+    /** Announces to the members that this one will be silent on purpose, for at most {@code maxNanos}. */
+    public void announcePause(long maxNanos) {
         // During an update of the transport, the others already expect this member to be away for longer.
         if (removal.isEmpty()) {
-            sender.toMembers(FrameKind.PAUSE, new ByteWriter().putLong(mostNanos), context.now());
+            sender.toMembers(FrameKind.PAUSE, new ByteWriter().putLong(maxNanos), context.now());
         }
     }
 

@@ -23,7 +23,6 @@ public record CrashReport(
 
     private static final int MEMBERS_LIMIT = 255;
 
-    /** Copies the set. */
     public CrashReport {
         leftOut = Set.copyOf(leftOut);
     }
@@ -51,7 +50,6 @@ public record CrashReport(
         return number == 0;
     }
 
-    /** Appends it. */
     public ByteWriter write(ByteWriter out) {
         out.putId(member).putLong(epoch).putLong(line).putLong(number);
         out.putInt(leftOut.size());

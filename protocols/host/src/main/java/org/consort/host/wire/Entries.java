@@ -67,7 +67,7 @@ public final class Entries {
         bytes.putInt(at, length);
     }
 
-    /** Writes of what kind the entry that begins here is, and whom it is for. */
+    /** Writes the kind and the target of the entry that begins here. */
     public static void address(ByteBuffer bytes, int at, int kind, int target) {
         bytes.put(at + 4, (byte) kind);
         bytes.putInt(at + 5, target);

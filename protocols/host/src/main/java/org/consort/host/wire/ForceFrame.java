@@ -15,7 +15,6 @@ public sealed interface ForceFrame {
     /** A random number, chosen by the member that asks. */
     long token();
 
-    /** Appends it. */
     ByteWriter write(ByteWriter out);
 
     /**
@@ -35,24 +34,24 @@ public sealed interface ForceFrame {
      *
      * @param hasStopped as in {@link Ask}
      * @param isLogUnread whether its log may have more entries than the copy, which the protocol can't read
-     * @param clash why it can't run the stack; empty if it can
+     * @param refusal why it can't run the stack; empty if it can
      */
-    record Offer(long token, StateCopy copy, boolean hasStopped, boolean isLogUnread, String clash)
+    record Offer(long token, StateCopy copy, boolean hasStopped, boolean isLogUnread, String refusal)
             implements ForceFrame {
         @Override
         public ByteWriter write(ByteWriter out) {
             return copy.write(out.putByte(2).putLong(token))
                     .putFlag(hasStopped)
                     .putFlag(isLogUnread)
-                    .putText(clash);
+                    .putText(refusal);
         }
     }
 
     /** To the member with the longest log: end the epoch with what you hold, and continue. */
-    record Go(long token, long line, boolean insists, boolean isAutomatic, ProtocolStack stack) implements ForceFrame {
+    record Go(long token, long line, boolean evenIfOrdering, boolean isAutomatic, ProtocolStack stack) implements ForceFrame {
         @Override
         public ByteWriter write(ByteWriter out) {
-            out.putByte(3).putLong(token).putLong(line).putByte(insists ? 1 : 0).putByte(isAutomatic ? 1 : 0);
+            out.putByte(3).putLong(token).putLong(line).putByte(evenIfOrdering ? 1 : 0).putByte(isAutomatic ? 1 : 0);
             return writeStack(out, stack);
         }
     }
@@ -68,7 +67,6 @@ public sealed interface ForceFrame {
      */
     record Done(long token, long line, long epoch, long index, List<String> members, String why) implements ForceFrame {
 
-        /** Copies the list. */
         public Done {
             members = List.copyOf(members);
         }
@@ -85,7 +83,6 @@ public sealed interface ForceFrame {
         return out.putText(stack.protocol()).putText(stack.transport()).putTexts(stack.settings());
     }
 
-    /** Reads one. */
     static ForceFrame read(ByteReader in) {
         int kind = in.getByte();
         long token = in.getLong();

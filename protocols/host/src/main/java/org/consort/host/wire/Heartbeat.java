@@ -5,12 +5,14 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
 /**
- * What a node says about itself for as long as it is alive.
+ * The status that a live node sends periodically.
  *
  * @param copy has a side if and only if the sender is a member
  * @param receiverIsMember whether the receiver is in the sender's view
- * @param receiversNumber number of the view that the receiver was in when the sender last heard from it; 0 if it has not heard from it on this line
- * @param receiversDigest identifies, by the sender's history, all views up to that one; 0 if the sender does not know it
+ * @param receiversNumber number of the view that the receiver was in when the sender last heard from it; 0 if it has
+ *     not heard from it on this line
+ * @param receiversDigest identifies, by the sender's history, all views up to that one; 0 if the sender does not know
+ *     it
  */
 public record Heartbeat(StateCopy copy, boolean receiverIsMember, long receiversNumber, long receiversDigest) {
 
@@ -31,7 +33,6 @@ public record Heartbeat(StateCopy copy, boolean receiverIsMember, long receivers
         return copy.side().orElseThrow(() -> new MalformedException("a heartbeat without a view"));
     }
 
-    /** Appends it. */
     public ByteWriter write(ByteWriter out) {
         return copy.write(out)
                 .putFlag(receiverIsMember)
@@ -39,7 +40,6 @@ public record Heartbeat(StateCopy copy, boolean receiverIsMember, long receivers
                 .putLong(receiversDigest);
     }
 
-    /** Reads one. */
     public static Heartbeat read(ByteReader in) {
         Heartbeat read = new Heartbeat(StateCopy.read(in), in.getFlag(), in.getLong(), in.getLong());
         in.check(read.copy.isMember() == read.copy.side().isPresent(), "only the heartbeat of a member has a view");

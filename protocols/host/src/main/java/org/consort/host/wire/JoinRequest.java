@@ -33,14 +33,12 @@ public record JoinRequest(
     /** The version of these frames. */
     public static final int VERSION = 6;
 
-    /** Copies the lists. */
     public JoinRequest {
         protocols = List.copyOf(protocols);
         abstractions = List.copyOf(abstractions);
         others = List.copyOf(others);
     }
 
-    /** Appends it. */
     public ByteWriter write(ByteWriter out) {
         out.putByte(VERSION);
         ViewCodec.write(out, joiner);
@@ -51,7 +49,6 @@ public record JoinRequest(
         return position.write(out.putLong(round));
     }
 
-    /** Reads one. */
     public static JoinRequest read(ByteReader in) {
         int version = in.getByte();
         if (version != VERSION) {

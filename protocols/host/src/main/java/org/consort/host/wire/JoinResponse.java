@@ -9,13 +9,13 @@ import org.consort.spi.MalformedException;
  * A node's response to a {@link JoinRequest}.
  *
  * @param verdict the answer
- * @param why the reason, for a person
+ * @param why the reason, for operators
  * @param transport name of the transport that the group runs on; empty if the one that answers is not in it
  * @param addresses where members can be asked, each with its transport's name before it
- * @param number with {@link Verdict#RENEW}, the latest incarnation of the joiner's name that the group knows; with {@link Verdict#WAIT}, what the next
- *     request to the same node has to repeat; else 0
- * @param others names of the nodes that may have the group's state, as far as the one that answers knows: if it is not in the group, all of them; with
- *     {@link Verdict#ACCEPTED}, those that the group continued without
+ * @param number with {@link Verdict#RENEW}, the latest incarnation of the joiner's name that the group knows; with
+ *     {@link Verdict#WAIT}, what the next request to the same node has to repeat; else 0
+ * @param others names of the nodes that may have the group's state, as far as the one that answers knows: if it is not
+ *     in the group, all of them; with {@link Verdict#ACCEPTED}, those that the group continued without
  * @param copy what the one that answers has of the group's state
  */
 public record JoinResponse(
@@ -46,13 +46,11 @@ public record JoinResponse(
         ELSEWHERE
     }
 
-    /** Copies the lists. */
     public JoinResponse {
         addresses = List.copyOf(addresses);
         others = List.copyOf(others);
     }
 
-    /** Appends it. */
     public ByteWriter write(ByteWriter out) {
         out.putByte(verdict.ordinal()).putText(why).putText(transport);
         ViewCodec.texts(out, addresses);
@@ -61,7 +59,6 @@ public record JoinResponse(
         return copy.write(out);
     }
 
-    /** Reads one. */
     public static JoinResponse read(ByteReader in) {
         int verdict = in.getByte();
         if (verdict >= Verdict.values().length) {

@@ -17,13 +17,11 @@ import org.consort.spi.MalformedException;
 public record LastView(
         CrashReport report, List<String> others, List<String> addresses, Map<String, String> leftBehind) {
 
-    /** Copies the lists. */
     public LastView {
         others = List.copyOf(others);
         addresses = List.copyOf(addresses);
     }
 
-    /** Appends it. */
     public ByteWriter write(ByteWriter out) {
         report.write(out);
         ViewCodec.texts(out, others);

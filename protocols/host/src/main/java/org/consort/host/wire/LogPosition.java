@@ -20,12 +20,10 @@ public record LogPosition(long epoch, long index, long digest) {
         return index > 0;
     }
 
-    /** Appends it. */
     public ByteWriter write(ByteWriter out) {
         return out.putLong(epoch).putLong(index).putLong(digest);
     }
 
-    /** Reads one. */
     public static LogPosition read(ByteReader in) {
         return new LogPosition(in.getLong(), in.getLong(0, Long.MAX_VALUE), in.getLong());
     }

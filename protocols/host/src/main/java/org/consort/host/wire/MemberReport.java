@@ -35,7 +35,7 @@ public record MemberReport(
      */
     public record Capacity(long groupBytes, long stateBytes) {
 
-        /** What both nodes can hold. */
+        /** The minimum of the two capacities. */
         public Capacity min(Capacity other) {
             return new Capacity(Math.min(groupBytes, other.groupBytes), Math.min(stateBytes, other.stateBytes));
         }
@@ -46,7 +46,6 @@ public record MemberReport(
         }
     }
 
-    /** Appends it. */
     public ByteWriter write(ByteWriter out) {
         return out.putLong(clock)
                 .putLong(echo)
@@ -60,7 +59,6 @@ public record MemberReport(
                 .putLong(capacity.stateBytes());
     }
 
-    /** Reads one. */
     public static MemberReport read(ByteReader in) {
         MemberReport read = new MemberReport(
                 in.getLong(),

@@ -12,17 +12,16 @@ import org.consort.spi.protocol.RecoveredLog.EntryId;
 /**
  * A process announces that it has its member's log from before a restart.
  *
- * @param who the process as it is now
+ * @param sender the process as it is now
  * @param epochs that it serves
  * @param line of its log
  * @param timeline of its newest epoch
  * @param base where its log of that epoch begins; empty unless it can send a snapshot
  */
-public record RecoveryAnnouncement(Member who, List<Long> epochs, long line, long timeline, Optional<EntryId> base) {
+public record RecoveryAnnouncement(Member sender, List<Long> epochs, long line, long timeline, Optional<EntryId> base) {
 
     private static final int EPOCHS_LIMIT = 64;
 
-    /** Copies the list. */
     public RecoveryAnnouncement {
         epochs = List.copyOf(epochs);
     }
@@ -32,9 +31,8 @@ public record RecoveryAnnouncement(Member who, List<Long> epochs, long line, lon
         return epochs.stream().mapToLong(epoch -> epoch).max().orElse(0);
     }
 
-    /** Writes it. */
     public ByteWriter write(ByteWriter out) {
-        ViewCodec.write(out, who);
+        ViewCodec.write(out, sender);
         out.putInt(epochs.size());
         epochs.forEach(out::putLong);
         out.putLong(line).putLong(timeline).putFlag(base.isPresent());
@@ -48,7 +46,7 @@ public record RecoveryAnnouncement(Member who, List<Long> epochs, long line, lon
      * @throws MalformedException if it is malformed
      */
     public static RecoveryAnnouncement read(ByteReader in) {
-        Member who = ViewCodec.readMember(in);
+        Member sender = ViewCodec.readMember(in);
         int count = in.count(EPOCHS_LIMIT, Long.BYTES);
 
         List<Long> epochs = new ArrayList<>();
@@ -60,6 +58,6 @@ public record RecoveryAnnouncement(Member who, List<Long> epochs, long line, lon
         Optional<EntryId> base =
                 in.getFlag() ? Optional.of(new EntryId(in.getCounter(), in.getCounter())) : Optional.empty();
         in.atEnd();
-        return new RecoveryAnnouncement(who, epochs, line, timeline, base);
+        return new RecoveryAnnouncement(sender, epochs, line, timeline, base);
     }
 }

@@ -11,7 +11,6 @@ public sealed interface StackEntry {
     /** Longest reason of a member that refuses. */
     int WHY_LIMIT = 1 << 10;
 
-    /** Appends it. */
     ByteWriter write(ByteWriter out);
 
     /**
@@ -69,7 +68,6 @@ public sealed interface StackEntry {
         }
     }
 
-    /** Reads one. */
     static StackEntry read(ByteReader in) {
         int kind = in.getByte();
         long token = in.getLong();

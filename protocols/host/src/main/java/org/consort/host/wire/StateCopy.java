@@ -43,11 +43,10 @@ public record StateCopy(
      *
      * @param number of its view
      * @param size how many members of that view it is in contact with, including itself
-     * @param eldest the smallest ordinal in that view
+     * @param oldest the smallest ordinal in that view
      */
-    public record Side(long origin, long entries, long digest, long minorities, long number, int size, int eldest) {}
+    public record Side(long origin, long entries, long digest, long minorities, long number, int size, int oldest) {}
 
-    /** Copies the list. */
     public StateCopy {
         tail = List.copyOf(tail);
     }
@@ -70,7 +69,6 @@ public record StateCopy(
         return kind == Kind.BLOCKED || kind == Kind.ACTIVE;
     }
 
-    /** Appends it. */
     public ByteWriter write(ByteWriter out) {
         out.putByte(kind.ordinal()).putFlag(isDurable).putLong(line).putLong(epoch);
         out.putLong(index).putInt(tail.size());
@@ -78,12 +76,11 @@ public record StateCopy(
         out.putFlag(side.isPresent());
         side.ifPresent(s -> {
             out.putLong(s.origin).putLong(s.entries).putLong(s.digest).putLong(s.minorities);
-            out.putLong(s.number).putInt(s.size).putInt(s.eldest);
+            out.putLong(s.number).putInt(s.size).putInt(s.oldest);
         });
         return out;
     }
 
-    /** Reads one. */
     public static StateCopy read(ByteReader in) {
         int kind = in.getByte();
         in.check(kind < Kind.values().length, "a copy of an unknown kind");

@@ -12,7 +12,7 @@ import org.consort.spi.protocol.MemberCodec;
 /** Views and members as bytes. */
 public final class ViewCodec {
 
-    private static final int MEMBER_LEAST = 4 + 4 + 8 + 4 + 4;
+    private static final int MIN_MEMBER_BYTES = 4 + 4 + 8 + 4 + 4;
 
     private ViewCodec() {}
 
@@ -38,7 +38,7 @@ public final class ViewCodec {
         View.Policy policy = policy(in.getByte());
         int nextOrdinal = in.getInt();
         List<String> quorumOf = texts(in);
-        int count = in.count(Integer.MAX_VALUE, MEMBER_LEAST);
+        int count = in.count(Integer.MAX_VALUE, MIN_MEMBER_BYTES);
         List<Member> members = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             members.add(readMember(in));

@@ -114,7 +114,7 @@ class MemberExecutorTest {
                 new CrossThreadChannel(second, new CrossThreadHandler(new ChannelHandler() {}, executor), false);
         executor.execute(() -> far.greet("handed over"));
         executor.moveTo(second, () -> {
-            far.arrive();
+            far.enterThread();
             far.greet("direct");
         });
         second.runAll();

@@ -125,7 +125,7 @@ class StackConfigWriterTest {
             StackConfigWriter writer = new StackConfigWriter(admin(), "orders");
             GroupSettings configured = ORDERS;
             for (ProtocolStack stack : STACKS) {
-                configured = writer.show(configured, stack, false);
+                configured = writer.writeStack(configured, stack, false);
                 watchPerhaps();
             }
             for (int i = 0; i < 4; i++) {
@@ -144,7 +144,7 @@ class StackConfigWriterTest {
         watch();
         watch();
         StackConfigWriter writer = new StackConfigWriter(admin(), "orders");
-        writer.show(ORDERS, STACKS.get(0), false);
+        writer.writeStack(ORDERS, STACKS.get(0), false);
         assertTrue(writer.isOwn(STACKS.get(0)));
         assertFalse(writer.isOwn(STACKS.get(0)), "somebody wants it back");
         assertFalse(writer.isOwn(STACKS.get(1)));
@@ -157,7 +157,7 @@ class StackConfigWriterTest {
         present.put(FILE, file.toUri().toString());
 
         new StackConfigWriter(admin(), "orders")
-                .show(ORDERS, ProtocolStack.of("ring").secured("none"), true);
+                .writeStack(ORDERS, ProtocolStack.of("ring").secured("none"), true);
 
         Properties written = new Properties();
         written.load(new StringReader(Files.readString(file)));

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real processes end, and others hear of it. */
+/** Real processes end, and their crash reports arrive. */
 @Tag("full")
 class JvmCrashReporterTest {
 
@@ -65,7 +65,7 @@ class JvmCrashReporterTest {
         first.accept().close();
         assertEquals("end of a", answer(first));
         assertEquals("end of b", answer(second));
-        // It goes on with the addresses where nobody is, but not forever.
+        // It keeps trying addresses at which nothing listens, but not forever.
         reporter.onExit().get(20, TimeUnit.SECONDS);
         assertArrayEquals(new String[0], temporary.toFile().list());
     }

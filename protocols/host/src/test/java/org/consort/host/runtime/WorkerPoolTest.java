@@ -14,7 +14,7 @@ class WorkerPoolTest {
     void tasks_that_wait_for_a_queued_task_end_and_those_beyond_the_reserve_are_refused() throws Exception {
         WorkerPool pool =
                 new WorkerPool("test", 2, CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS)::execute);
-        int tasks = WorkerPool.MOST_WAITING + WorkerPool.MOST_WAITING_IN_RESERVE + 20;
+        int tasks = WorkerPool.MAX_WAITING + WorkerPool.MAX_WAITING_IN_RESERVE + 20;
         CompletableFuture<Boolean> last = new CompletableFuture<>();
         CompletableFuture<Exception> refusal = new CompletableFuture<>();
         CountDownLatch ended = new CountDownLatch(tasks);

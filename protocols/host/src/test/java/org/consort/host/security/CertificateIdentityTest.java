@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who signs with a believed certificate of its name is who it says; nobody else is. */
+/** A node is authenticated only if it signs with a trusted certificate for its name. */
 class CertificateIdentityTest {
 
     private static final byte[] WHAT = {1, 2, 3};
@@ -154,7 +154,7 @@ class CertificateIdentityTest {
         End accepting = new End(credentials(b));
         TestKeyExchange.between(dialling, accepting);
         assertArrayEquals(dialling.key.orElseThrow(), accepting.key.orElseThrow());
-        // Who dials here says that it is a: with the certificate of b, it is not.
+        // The dialling node claims to be a, but has the certificate of b.
         assertThrows(Denied.class, () -> TestKeyExchange.between(accepting, new End(credentials(a))));
     }
 

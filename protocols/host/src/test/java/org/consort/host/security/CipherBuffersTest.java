@@ -13,7 +13,7 @@ import java.util.Set;
 import org.consort.spi.Slab;
 import org.junit.jupiter.api.Test;
 
-/** Memory for sealed frames is used again, and what waits for that is bounded. */
+/** Buffers for sealed frames are reused, and the idle pool is bounded. */
 class CipherBuffersTest {
 
     private static final int MIB = 1 << 20;
@@ -23,7 +23,7 @@ class CipherBuffersTest {
     private List<ByteBuffer> lendAndGiveBack(int count) {
         List<Slab> slabs = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            slabs.add(buffers.lend(MIB));
+            slabs.add(buffers.acquire(MIB));
         }
         List<ByteBuffer> lent = slabs.stream().map(Slab::bytes).toList();
         slabs.forEach(Slab::release);

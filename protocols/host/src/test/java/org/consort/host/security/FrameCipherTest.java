@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What was sealed counts once, in its place, unchanged. */
+/** A sealed frame is accepted only once, in order and unchanged. */
 class FrameCipherTest {
 
     private static final byte[] KEY = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);

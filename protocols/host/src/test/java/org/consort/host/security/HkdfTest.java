@@ -15,7 +15,7 @@ class HkdfTest {
         return HexFormat.of().parseHex(text);
     }
 
-    /** So many numbers that follow each other. */
+    /** This many consecutive numbers. */
     private static byte[] from(int first, int count) {
         byte[] bytes = new byte[count];
         for (int i = 0; i < count; i++) {

@@ -20,7 +20,7 @@ import org.consort.spi.transport.LinkAuthenticator;
 import org.consort.spi.transport.LinkAuthenticator.Denied;
 import org.junit.jupiter.api.Test;
 
-/** Two ends that know one secret get one key; whoever changes, repeats or returns a token gets none. */
+/** Two ends with the same secret derive the same key. A modified, replayed or reflected token fails the exchange. */
 class KeyExchangeTest {
 
     private static final String SECRET = "the secret that both ends of it know";

@@ -48,10 +48,10 @@ class SecurityLevelTest {
     @Test
     void who_looks_for_an_open_group_is_not_told_of_a_protected_one() {
         SecurityLevel protectedOne = SecurityLevel.parse("authenticated:k1");
-        assertFalse(SecurityLevel.NONE.mayTellOf(protectedOne));
-        assertTrue(SecurityLevel.NONE.mayTellOf(SecurityLevel.NONE));
-        assertTrue(protectedOne.mayTellOf(SecurityLevel.NONE));
-        assertTrue(protectedOne.mayTellOf(SecurityLevel.parse("encrypted:k2")));
+        assertFalse(SecurityLevel.NONE.mayReveal(protectedOne));
+        assertTrue(SecurityLevel.NONE.mayReveal(SecurityLevel.NONE));
+        assertTrue(protectedOne.mayReveal(SecurityLevel.NONE));
+        assertTrue(protectedOne.mayReveal(SecurityLevel.parse("encrypted:k2")));
     }
 
     @Test

@@ -39,7 +39,7 @@ final class TestKeyExchange {
         byte[] of(Token token, byte[] bytes);
     }
 
-    /** The four tokens, and what is said beside them. */
+    /** The four tokens, and the messages that accompany them. */
     enum Token {
         OPENING,
         HELLO,
@@ -51,12 +51,12 @@ final class TestKeyExchange {
 
     private TestKeyExchange() {}
 
-    /** Runs a whole one between a, who dials, and b. */
+    /** Runs a complete exchange, in which a dials b. */
     static void between(End dialling, End accepting) throws Denied {
         between(dialling, accepting, (token, bytes) -> bytes);
     }
 
-    /** The same, with somebody between them. */
+    /** The same, with a man in the middle. */
     static void between(End dialling, End accepting, Change change) throws Denied {
         LinkAuthenticator.Dialled dialled = dialling.guard.dial();
         LinkAuthenticator.Accepted accepted = accepting.guard.accept(change.of(Token.OPENING, dialled.opening()));

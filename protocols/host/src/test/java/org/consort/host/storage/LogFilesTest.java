@@ -175,7 +175,7 @@ class LogFilesTest {
         EpochLogFiles files = LogFiles.read(disk).orElseThrow();
         writer.close();
         writer = new SegmentWriter(disk, 1 << 20, new AtomicLong());
-        writer.goOnBehind(files);
+        writer.resumeAfter(files);
         write(1, "c");
 
         assertEquals(List.of("a", "b", "c"), read());

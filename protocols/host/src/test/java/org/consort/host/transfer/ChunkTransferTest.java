@@ -91,7 +91,7 @@ class ChunkTransferTest {
         for (int i = 0; i < 1000 && blocks.size() < 500; i++) {
             link.pump();
             link.in.credit();
-            link.out.remind();
+            link.out.sendTailProbe();
         }
         assertArrayEquals(snapshot, restored.get(0));
         assertEquals(500, blocks.size());
@@ -112,7 +112,7 @@ class ChunkTransferTest {
         link.pump();
         link.cut = false;
         link.in.credit();
-        link.out.remind();
+        link.out.sendTailProbe();
         link.pump();
 
         assertEquals(List.of(1), blocks);

@@ -49,7 +49,7 @@ class CongestionWindowTest {
         assertTrue(share > 0.9, "used " + share);
     }
 
-    /** The group's own traffic delays the answers, except in a lucky moment now and then. */
+    /** The group's own traffic delays the answers, except in a lucky moment occasionally. */
     @Test
     void is_faster_than_a_busy_group_and_still_limits_its_queue() {
         logMegabits = 100;

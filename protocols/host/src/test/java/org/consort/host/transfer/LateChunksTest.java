@@ -88,7 +88,7 @@ class LateChunksTest {
             in.credit();
             credits(out);
             out.pump();
-            out.remind();
+            out.sendTailProbe();
         }
         return in.lagBytes();
     }

@@ -160,7 +160,7 @@ class StreamingTest {
         private boolean chunk(Chunk chunk) {
             sentBytes += chunk.bytes().remaining();
             // After a loss, the reminder stands in for the tick.
-            group.execute(++chunks == lostChunk ? out::remind : () -> arrive(chunk));
+            group.execute(++chunks == lostChunk ? out::sendTailProbe : () -> arrive(chunk));
             return true;
         }
 
