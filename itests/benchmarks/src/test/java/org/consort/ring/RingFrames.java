@@ -75,7 +75,7 @@ public class RingFrames {
         // The blocks of the last frame are still held.
         Slab slab = received[(int) (number / BLOCKS) % received.length];
         out.writeTo(slab.bytes().duplicate());
-        frames.take(new ByteReader(slab, 0, out.length()));
+        frames.apply(new ByteReader(slab, 0, out.length()));
         number += BLOCKS;
         if (sink.last != number) {
             throw new IllegalStateException(sink.last + " blocks were delivered of " + number);

@@ -9,8 +9,8 @@ import org.consort.spi.protocol.Block;
 /**
  * The message with which a leader replicates its log: the entries after a position, and the progress of the group.
  *
- * @param before the position before the first entry
- * @param beforeTerm the term of that position
+ * @param prevPosition the position before the first entry
+ * @param prevTerm the term of that position
  * @param committed the commit position, as far as the leader knows
  * @param held the last position that all members hold: entries up to it need not be kept
  * @param round the heartbeat round, which the answer repeats
@@ -22,8 +22,8 @@ import org.consort.spi.protocol.Block;
  */
 @SuppressWarnings("ArrayRecordComponent")
 record AppendEntries(
-        long before,
-        long beforeTerm,
+        long prevPosition,
+        long prevTerm,
         long committed,
         long held,
         long round,
@@ -58,7 +58,7 @@ record AppendEntries(
         frame.putInt(0);
         int header = frame.length();
         int count = 0;
-        while (before + count < log.last() && count < ENTRIES_LIMIT && to.takesMore(frame.length() - header)) {
+        while (before + count < log.last() && count < ENTRIES_LIMIT && to.hasRoom(frame.length() - header)) {
             LogEntry entry = log.at(before + count + 1);
             if (count > 0 && frame.length() + entry.bytes() + 2 * MessageKind.BLOCK_HEADER_BYTES > FRAME_BYTES) {
                 break;
@@ -80,7 +80,7 @@ record AppendEntries(
         boolean stuck = in.getFlag();
         long sentNanos = in.getLong();
         long unansweredNanos = Math.min(in.getCounter(), UNANSWERED_LIMIT_NANOS);
-        int count = in.count(ENTRIES_LIMIT, MessageKind.LEAST_ENTRY_BYTES);
+        int count = in.count(ENTRIES_LIMIT, MessageKind.MIN_ENTRY_BYTES);
         long[] terms = new long[count];
         EntryContent[] contents = new EntryContent[count];
         for (int i = 0; i < count; i++) {
@@ -101,7 +101,7 @@ record AppendEntries(
         long number = in.getCounter();
         Optional<Block> block = pending.find(number);
         in.check(block.isPresent() || !needed, "a block that its origin does not know");
-        return block.isPresent() ? new EntryContent.BlockEntry(number, block.get()) : EntryContent.Nothing.AT_ALL;
+        return block.isPresent() ? new EntryContent.BlockEntry(number, block.get()) : EntryContent.NoOp.AT_ALL;
     }
 
     int count() {
@@ -109,7 +109,7 @@ record AppendEntries(
     }
 
     /** The content of an entry at this index of the group's log. */
-    EntryContent whatAt(int i, long index) {
+    EntryContent contentAt(int i, long index) {
         return at(contents[i], index);
     }
 

@@ -86,7 +86,7 @@ final class CommitDelivery {
     }
 
     /** Starts at the position of a snapshot. */
-    void stand(long position, long index, View at) {
+    void restore(long position, long index, View at) {
         committed = position;
         delivered = position;
         nextIndex = index;
@@ -129,7 +129,7 @@ final class CommitDelivery {
      * An entry was appended to the log, committed or not. It may be seen again after a change of leader. A block whose
      * origin joined with a later view waits until that view is entered.
      */
-    void seen(LogEntry entry) {
+    void onAppended(LogEntry entry) {
         if (entry.content() instanceof EntryContent.BlockEntry blockEntry
                 && blockEntry.block().origin() != ordinal) {
             deliverBestEffort(blockEntry.number(), blockEntry.block());
@@ -197,7 +197,7 @@ final class CommitDelivery {
         } else if (!isWitness) {
             host.install(next);
             for (long position = delivered + 1; position <= log.last(); position++) {
-                seen(log.at(position));
+                onAppended(log.at(position));
             }
         }
     }

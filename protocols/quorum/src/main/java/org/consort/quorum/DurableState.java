@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 final class DurableState {
 
     /** What is stable once a sync is answered. */
-    private static final class Due {
+    private static final class PendingSync {
         final long token;
         final long term;
         final long bytes;
         long position;
 
-        Due(long token, long term, long position, long bytes) {
+        PendingSync(long token, long term, long position, long bytes) {
             this.token = token;
             this.term = term;
             this.position = position;
@@ -32,7 +32,7 @@ final class DurableState {
     private final GatedContext host;
     private final boolean durable;
     private final Frame record = new Frame();
-    private final Deque<Due> due = new ArrayDeque<>();
+    private final Deque<PendingSync> due = new ArrayDeque<>();
     private long termStored = -1;
     private @Nullable MemberId voteStored;
     private long commitStored;
@@ -44,7 +44,7 @@ final class DurableState {
     private long stableBytes;
     private boolean begun;
     private boolean dirty;
-    private String trouble = "";
+    private String failureReason = "";
 
     DurableState(GatedContext host, boolean durable) {
         this.host = host;
@@ -77,11 +77,11 @@ final class DurableState {
 
     /** Why the disk fails; empty if it works. */
     String failureReason() {
-        return trouble;
+        return failureReason;
     }
 
     void fails(String why) {
-        trouble = why;
+        failureReason = why;
     }
 
     /** An entry was appended to the log. */
@@ -101,7 +101,7 @@ final class DurableState {
             put();
             last = Math.min(last, from - 1);
             stable = Math.min(stable, last);
-            for (Due one : due) {
+            for (PendingSync one : due) {
                 one.position = Math.min(one.position, last);
             }
         }
@@ -129,7 +129,7 @@ final class DurableState {
     }
 
     /** Continues with recovered state. All of it must be stable again before anything relies on it. */
-    void goOn(TermState term, long position) {
+    void resume(TermState term, long position) {
         begun = true;
         last = position;
         LogRecords.term(record.clear(), term);
@@ -158,13 +158,13 @@ final class DurableState {
         }
         if (dirty) {
             dirty = false;
-            due.add(new Due(host.sync(), termChanges, last, bytes));
+            due.add(new PendingSync(host.sync(), termChanges, last, bytes));
         }
     }
 
     void stored(long token) {
         while (!due.isEmpty() && due.element().token <= token) {
-            Due done = due.remove();
+            PendingSync done = due.remove();
             stable = done.position;
             stableTermChanges = done.term;
             stableBytes = done.bytes;

@@ -29,7 +29,7 @@ final class ElectionTimer {
     private @Nullable MemberId leader;
     private boolean running;
     private boolean expired;
-    private long heardNanos;
+    private long lastContactNanos;
     private long checkNanos;
     private long lastTransmissionNanos;
     private long transmissionNanos;
@@ -41,7 +41,7 @@ final class ElectionTimer {
 
     /** For how long a member may be silent before this one works around it. */
     long timeoutNanos(MemberId member) {
-        return Math.max(context.settings().leastSilenceNanos(), responseNanos(member));
+        return Math.max(context.settings().minSilenceNanos(), responseNanos(member));
     }
 
     /** How long a member's answer may take. */
@@ -65,17 +65,17 @@ final class ElectionTimer {
      *
      * @return true if the timer runs, false if the leader has waited for too long
      */
-    boolean heard(MemberId from, long unansweredNanos, long nowNanos) {
+    boolean onLeaderContact(MemberId from, long unansweredNanos, long nowNanos) {
         discountOwnPause(nowNanos);
         long atNanos = nowNanos - unansweredNanos;
-        heardNanos = from.equals(leader) ? Math.max(heardNanos, atNanos) : atNanos;
+        lastContactNanos = from.equals(leader) ? Math.max(lastContactNanos, atNanos) : atNanos;
         leader = from;
         long timeoutNanos = timeoutNanos();
         // The check is moved only now and then, because the host has to set its timer each time.
         if (!running || checkNanos - nowNanos < timeoutNanos * 2 / 5) {
             checkNanos = nowNanos + timeoutNanos / 2;
         }
-        boolean inTime = nowNanos - heardNanos < timeoutNanos;
+        boolean inTime = nowNanos - lastContactNanos < timeoutNanos;
         running |= inTime;
         expired &= !inTime;
         return inTime;
@@ -106,9 +106,9 @@ final class ElectionTimer {
     }
 
     /** True if the leader was heard recently. Other members may have heard it a little earlier, so this ends before the timeout does. */
-    boolean hearsLeader(long nowNanos) {
+    boolean hasRecentLeaderContact(long nowNanos) {
         discountOwnPause(nowNanos);
-        return running && nowNanos - heardNanos < timeoutNanos() * 2 / 3;
+        return running && nowNanos - lastContactNanos < timeoutNanos() * 2 / 3;
     }
 
     /** Returns true once, when the leader has been silent for too long. */
@@ -117,7 +117,7 @@ final class ElectionTimer {
             return false;
         }
         discountOwnPause(nowNanos);
-        running = nowNanos - heardNanos < timeoutNanos();
+        running = nowNanos - lastContactNanos < timeoutNanos();
         expired = !running;
         return expired;
     }
@@ -138,9 +138,9 @@ final class ElectionTimer {
     /** If a check is late, this member did not run, and frames from the leader may be waiting for it. */
     private void discountOwnPause(long nowNanos) {
         if (running && nowNanos >= checkNanos) {
-            heardNanos = Math.min(nowNanos, heardNanos + nowNanos - checkNanos);
+            lastContactNanos = Math.min(nowNanos, lastContactNanos + nowNanos - checkNanos);
             long timeoutNanos = timeoutNanos();
-            checkNanos = Math.min(nowNanos + timeoutNanos / 6, heardNanos + timeoutNanos);
+            checkNanos = Math.min(nowNanos + timeoutNanos / 6, lastContactNanos + timeoutNanos);
         }
     }
 }

@@ -38,7 +38,7 @@ final class EntryCodec {
             frame.putByte(MessageKind.ENTRY_CONFIG).putLong(entry.term());
             configurationEntry.config().write(frame);
         } else {
-            frame.putByte(MessageKind.ENTRY_NOTHING).putLong(entry.term());
+            frame.putByte(MessageKind.ENTRY_NO_OP).putLong(entry.term());
         }
     }
 
@@ -48,7 +48,7 @@ final class EntryCodec {
      */
     static EntryContent read(int kind, ByteReader in, View like) {
         return switch (kind) {
-            case MessageKind.ENTRY_NOTHING -> EntryContent.Nothing.AT_ALL;
+            case MessageKind.ENTRY_NO_OP -> EntryContent.NoOp.AT_ALL;
             case MessageKind.ENTRY_BLOCK -> readBlock(in, in.getOrdinal());
             case MessageKind.ENTRY_VIEW -> new EntryContent.ViewEntry(readView(in, like));
             case MessageKind.ENTRY_LAST -> new EntryContent.EpochEnd(readView(in, like));

@@ -7,8 +7,8 @@ import org.consort.spi.protocol.Block;
 sealed interface EntryContent {
 
     /** The empty first entry of a term (§6.4). Once it is committed, so is everything from earlier terms. */
-    record Nothing() implements EntryContent {
-        static final Nothing AT_ALL = new Nothing();
+    record NoOp() implements EntryContent {
+        static final NoOp AT_ALL = new NoOp();
     }
 
     /** A block, with the number that its origin gave it. The log retains its slab. */

@@ -71,9 +71,9 @@ final class EpochRecovery implements RecoveredLog {
         }
         boolean all = true;
         for (Voter voter : log.config().all()) {
-            all &= isThere(leader, voter.ordinal());
+            all &= hasCaughtUp(leader, voter.ordinal());
         }
-        if (!context.quorum().of(log.config(), ordinal -> isThere(leader, ordinal))) {
+        if (!context.quorum().of(log.config(), ordinal -> hasCaughtUp(leader, ordinal))) {
             dueNanos = Math.max(dueNanos, nowNanos + context.settings().electionNanos());
             return false;
         }
@@ -90,20 +90,20 @@ final class EpochRecovery implements RecoveredLog {
     }
 
     private Optional<View> endsAt() {
-        return log.ends();
+        return log.epochEndView();
     }
 
-    private boolean isThere(Leader leader, int ordinal) {
+    private boolean hasCaughtUp(Leader leader, int ordinal) {
         for (Voter voter : log.config().all()) {
             if (voter.ordinal() == ordinal) {
-                return isThere(leader, voter);
+                return hasCaughtUp(leader, voter);
             }
         }
         return false;
     }
 
     /** True if a voter has returned and has the whole log. Any other node joins the next epoch later. */
-    private boolean isThere(Leader leader, Voter voter) {
+    private boolean hasCaughtUp(Leader leader, Voter voter) {
         return hasReturned(voter)
                 && (voter.ordinal() == context.ordinal() || leader.matched(voter.ordinal()) >= log.last());
     }
@@ -113,7 +113,7 @@ final class EpochRecovery implements RecoveredLog {
         int ordinal = view.nextOrdinal();
         List<Member> members = new ArrayList<>();
         for (Voter voter : log.config().all()) {
-            if (isThere(leader, voter)) {
+            if (hasCaughtUp(leader, voter)) {
                 Member is =
                         java.util.Objects.requireNonNull(returned.get(voter.id().name()));
                 members.add(new Member(ordinal++, is.id(), is.addresses(), is.properties()));
@@ -137,7 +137,7 @@ final class EpochRecovery implements RecoveredLog {
     public byte[] checkpointRecord() {
         LogBase base = log.baseAfter(delivery.delivered());
         TermState withoutVote = new TermState();
-        withoutVote.reach(base.term());
+        withoutVote.advanceTo(base.term());
         Frame record = new Frame();
         LogRecords.head(
                 record,

@@ -14,7 +14,7 @@ final class Follower {
     private final CommitDelivery delivery;
     private long term = -1;
     private long matched = -1;
-    private long told = -1;
+    private long acknowledged = -1;
     private long held;
     private long round;
     private boolean answerDue;
@@ -28,7 +28,7 @@ final class Follower {
     }
 
     /** True if this log is known to match the leader's, as far as it goes. */
-    boolean isInStep() {
+    boolean matchesLeader() {
         return matched >= 0;
     }
 
@@ -50,7 +50,7 @@ final class Follower {
     /** Forgets what is known about the leader's log. */
     void forget() {
         matched = -1;
-        told = -1;
+        acknowledged = -1;
         round = 0;
         leaderIsStuck = false;
         answerDue = false;
@@ -64,20 +64,20 @@ final class Follower {
     /** What was sent over an old link may be lost, so it is sent again. */
     void retransmit() {
         answerDue = matched >= 0;
-        pending.sendAgain();
+        pending.retransmit();
     }
 
     /**
      * Handles entries from the leader of the current term. If its log differs from one that is committed here, a disk has lost entries. This member
      * then does not answer, and its host quarantines the log.
      */
-    void take(MemberId leader, AppendEntries frame) {
+    void appendEntries(MemberId leader, AppendEntries frame) {
         leaderIsStuck = frame.stuck();
         if (log.base().isUnknown()) {
             context.sender().hello(leader, delivery.view().number());
-        } else if (log.reaches(frame.before(), frame.beforeTerm())) {
+        } else if (log.reaches(frame.prevPosition(), frame.prevTerm())) {
             append(leader, frame);
-        } else if (frame.before() > delivery.committed()) {
+        } else if (frame.prevPosition() > delivery.committed()) {
             context.sender().refused(leader, held());
         }
     }
@@ -108,16 +108,16 @@ final class Follower {
         delivery.becomeWitness();
         matched = base.position();
         answerDue = true;
-        pending.sendAgain();
+        pending.retransmit();
         return true;
     }
 
     /** A burst is over: acknowledges what is stable here (§3.8). */
     void burstEnd(MemberId leader) {
         long stable = Math.min(matched, context.durable().stable());
-        if ((answerDue || stable > told) && stable >= 0 && context.sender().appended(leader, stable, round)) {
+        if ((answerDue || stable > acknowledged) && stable >= 0 && context.sender().appended(leader, stable, round)) {
             answerDue = false;
-            told = stable;
+            acknowledged = stable;
         }
     }
 
@@ -141,7 +141,7 @@ final class Follower {
 
     private void append(MemberId leader, AppendEntries frame) {
         boolean inStep = matched >= 0;
-        long position = frame.before();
+        long position = frame.prevPosition();
         for (int i = 0; i < frame.count(); i++) {
             position++;
             if (position <= delivery.committed()) {
@@ -159,17 +159,17 @@ final class Follower {
                 log.truncate(position);
                 inStep = false;
             }
-            delivery.seen(log.append(frame.terms()[i], frame.whatAt(i, log.nextIndex())));
+            delivery.onAppended(log.append(frame.terms()[i], frame.contentAt(i, log.nextIndex())));
         }
         matched = Math.max(matched, position);
         delivery.commit(isCommittedHere(leader) ? matched : Math.min(frame.committed(), matched));
         held = Math.max(held, frame.held());
-        told = Math.min(told, context.durable().stable());
+        acknowledged = Math.min(acknowledged, context.durable().stable());
         boolean more = frame.count() > 0 && context.durable().stable() >= matched;
         answerDue |= more || frame.round() > round || !inStep;
         round = Math.max(round, frame.round());
         if (!inStep) {
-            pending.sendAgain();
+            pending.retransmit();
         }
     }
 

@@ -42,11 +42,11 @@ final class FrameHandler {
             case MessageKind.REFUSED -> refused(from, of, in);
             case MessageKind.SUBMIT -> submit(from, of, in);
             case MessageKind.RESEND -> resend(of, in);
-            case MessageKind.REQUEST_VOTE -> ask(from, of, in, nowNanos);
+            case MessageKind.REQUEST_VOTE -> requestVote(from, of, in, nowNanos);
             case MessageKind.VOTE -> vote(from, of, in, nowNanos);
             case MessageKind.HELLO -> hello(from, in);
             case MessageKind.BASE -> base(from, of, in, nowNanos);
-            case MessageKind.TIMEOUT_NOW -> stand(from, of, in, nowNanos);
+            case MessageKind.TIMEOUT_NOW -> timeoutNow(from, of, in, nowNanos);
             case MessageKind.LEAVE -> leave(from, of, in);
             case MessageKind.ADMIT -> admit(from, in, nowNanos);
             case MessageKind.GONE -> gone(in);
@@ -67,7 +67,7 @@ final class FrameHandler {
         if (of < term.number()) {
             context.sender().refused(from, machine.follower.held());
         } else if (follow(from, of, frame.unansweredNanos(), nowNanos)) {
-            machine.follower.take(from, frame);
+            machine.follower.appendEntries(from, frame);
         }
     }
 
@@ -79,7 +79,7 @@ final class FrameHandler {
         if (leader != null) {
             leader.appended(from, upTo, round);
         } else {
-            term.reach(of);
+            term.advanceTo(of);
         }
     }
 
@@ -90,7 +90,7 @@ final class FrameHandler {
         if (leader != null) {
             leader.refused(from, committed);
         } else {
-            term.reach(of);
+            term.advanceTo(of);
         }
     }
 
@@ -112,17 +112,17 @@ final class FrameHandler {
         in.atEnd();
         // Only the leader of a term asks for this. A pre-vote may have made this member forget who that is.
         if (of == term.number()) {
-            machine.pendingBlocks.sendAgain();
+            machine.pendingBlocks.retransmit();
         }
     }
 
-    private void ask(MemberId from, long of, ByteReader in, long nowNanos) {
+    private void requestVote(MemberId from, long of, ByteReader in, long nowNanos) {
         boolean real = in.getFlag();
         long last = in.getCounter();
         long lastTerm = in.getCounter();
         boolean leaderIsDead = in.getFlag();
         in.atEnd();
-        machine.election.asked(from, new LeaderElection.Asked(of, !real, last, lastTerm, leaderIsDead), nowNanos);
+        machine.election.onVoteRequest(from, new LeaderElection.VoteRequest(of, !real, last, lastTerm, leaderIsDead), nowNanos);
     }
 
     private void vote(MemberId from, long of, ByteReader in, long nowNanos) {
@@ -130,7 +130,7 @@ final class FrameHandler {
         boolean yes = in.getFlag();
         long asked = in.getCounter();
         in.atEnd();
-        machine.election.answered(from, new LeaderElection.Answer(of, !real, yes, asked), nowNanos);
+        machine.election.onVoteResponse(from, new LeaderElection.VoteResponse(of, !real, yes, asked), nowNanos);
     }
 
     private void hello(MemberId from, ByteReader in) {
@@ -138,7 +138,7 @@ final class FrameHandler {
         in.atEnd();
         Leader leader = machine.leader();
         if (leader != null) {
-            leader.greeted(from, viewNumber);
+            leader.onHello(from, viewNumber);
         }
     }
 
@@ -176,10 +176,10 @@ final class FrameHandler {
         }
     }
 
-    private void stand(MemberId from, long of, ByteReader in, long nowNanos) {
+    private void timeoutNow(MemberId from, long of, ByteReader in, long nowNanos) {
         in.atEnd();
         if (of == term.number() && term.isLedBy(from)) {
-            machine.election.stand(nowNanos);
+            machine.election.campaign(nowNanos);
         }
     }
 
@@ -214,7 +214,7 @@ final class FrameHandler {
         in.atEnd();
         Leader leader = leader(of);
         if (leader != null) {
-            machine.reads.asked(from, token, leader);
+            machine.reads.onRequest(from, token, leader);
         }
     }
 
@@ -222,7 +222,7 @@ final class FrameHandler {
         long token = in.getLong();
         long position = in.getCounter();
         in.atEnd();
-        machine.reads.answered(token, position);
+        machine.reads.onResponse(token, position);
     }
 
     /** The leader state of this member if it leads the term of a frame; else null. */
@@ -232,7 +232,7 @@ final class FrameHandler {
 
     /** Follows the leader of a term. Returns false if that is not possible. */
     private boolean follow(MemberId from, long of, long unansweredNanos, long nowNanos) {
-        term.reach(of);
+        term.advanceTo(of);
         if (term.isLeading() || term.hasLeader() && !term.isLedBy(from)) {
             return false;
         }
@@ -241,7 +241,7 @@ final class FrameHandler {
             term.follow(from);
             machine.reads.retransmit();
         }
-        machine.election.heard(from, unansweredNanos, nowNanos);
+        machine.election.onLeaderContact(from, unansweredNanos, nowNanos);
         return true;
     }
 }

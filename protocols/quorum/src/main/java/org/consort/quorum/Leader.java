@@ -22,13 +22,13 @@ final class Leader implements VotePredicate {
     private final ReplicationTargets targets = new ReplicationTargets();
     private final long term;
     private final long first;
-    private final LeaderHeartbeats beats;
+    private final LeaderHeartbeats heartbeats;
     private long viewAt = Long.MIN_VALUE;
     private long configAt = Long.MIN_VALUE;
     private long threshold;
     private long round;
     private boolean closed;
-    private boolean turnedAway;
+    private boolean hasRefusedBlocks;
     /** How many entries had to be sent again in this term. */
     long resent;
 
@@ -39,9 +39,9 @@ final class Leader implements VotePredicate {
         this.pending = pending;
         this.delivery = delivery;
         this.term = context.term().number();
-        this.beats = new LeaderHeartbeats(context, targets, timer, nowNanos);
+        this.heartbeats = new LeaderHeartbeats(context, targets, timer, nowNanos);
         refresh();
-        log.append(term, EntryContent.Nothing.AT_ALL);
+        log.append(term, EntryContent.NoOp.AT_ALL);
         first = log.last();
     }
 
@@ -58,20 +58,20 @@ final class Leader implements VotePredicate {
     /** Stops accepting blocks, or accepts them again. */
     void close(boolean closes) {
         if (closed && !closes) {
-            askForMore();
+            requestResend();
         }
         closed = closes;
     }
 
     /** Something became stable. If the disk has caught up, asks the members to send refused blocks again. */
     void stored() {
-        if (turnedAway && context.durable().waitingBytes() <= context.logLimitBytes() / 2) {
-            turnedAway = false;
-            askForMore();
+        if (hasRefusedBlocks && context.durable().waitingBytes() <= context.logLimitBytes() / 2) {
+            hasRefusedBlocks = false;
+            requestResend();
         }
     }
 
-    private void askForMore() {
+    private void requestResend() {
         for (Progress other : targets) {
             context.sender().plain(other.id(), MessageKind.RESEND);
         }
@@ -97,10 +97,10 @@ final class Leader implements VotePredicate {
         int origin = log.ordinalOf(from);
         Progress other = targets.find(origin);
         if (other != null) {
-            beats.submitted(other);
+            heartbeats.submitted(other);
         }
         if (context.durable().waitingBytes() > context.logLimitBytes()) {
-            turnedAway = true;
+            hasRefusedBlocks = true;
             return;
         }
         if (closed || origin < 0) {
@@ -109,7 +109,7 @@ final class Leader implements VotePredicate {
         for (EntryContent.BlockEntry blockEntry : blocks) {
             long last = log.lastNumber(origin);
             if (blockEntry.number() == last + 1) {
-                delivery.seen(log.append(term, blockEntry));
+                delivery.onAppended(log.append(term, blockEntry));
             } else if (blockEntry.number() > last + 1) {
                 context.sender().plain(from, MessageKind.RESEND);
                 return;
@@ -121,7 +121,7 @@ final class Leader implements VotePredicate {
     void appended(MemberId from, long upTo, long answeredRound) {
         Progress other = targets.find(from);
         if (other != null && upTo <= log.last()) {
-            beats.heard(other);
+            heartbeats.recordContact(other);
             other.appended(upTo, answeredRound, log);
         }
     }
@@ -130,11 +130,11 @@ final class Leader implements VotePredicate {
     void refused(MemberId from, long committedThere) {
         Progress other = targets.find(from);
         if (other != null && committedThere <= log.last()) {
-            beats.heard(other);
+            heartbeats.recordContact(other);
             other.refused(Math.max(committedThere, log.base().position()));
             if (committedThere < log.base().position() && other.rejectsAllAppends()) {
                 other.failed(false);
-                giveWay(from, "has the log up to " + committedThere);
+                handleLogGap(from, "has the log up to " + committedThere);
             }
         }
     }
@@ -144,20 +144,20 @@ final class Leader implements VotePredicate {
      * leadership. If none has, the other one joins again. With a log in memory, it first becomes a witness,
      * because its removal may need its own vote. In a recovered epoch, its host fetches a snapshot.
      */
-    private void giveWay(MemberId to, String what) {
+    private void handleLogGap(MemberId to, String what) {
         if (context.resumed()) {
             return;
         }
         Progress successor = null;
         for (Progress other : targets) {
             boolean older = other.ordinal() < (successor == null ? context.ordinal() : successor.ordinal());
-            if (older && isFit(other) && !other.refuses() && other.matched() >= delivery.committed()) {
+            if (older && isEligibleSuccessor(other) && !other.refuses() && other.matched() >= delivery.committed()) {
                 successor = other;
             }
         }
         if (successor != null) {
             context.sender().plain(successor.id(), MessageKind.TIMEOUT_NOW);
-            context.term().rest();
+            context.term().stepDown();
         } else {
             context.sender().skip(to, log.base(), log.numbersAt(log.base().position()));
         }
@@ -173,21 +173,21 @@ final class Leader implements VotePredicate {
     }
 
     /** A member says that its log has not begun, or that it has no leader. */
-    void greeted(MemberId from, long viewNumber) {
+    void onHello(MemberId from, long viewNumber) {
         Progress other = targets.find(from);
         if (other == null) {
             return;
         }
-        beats.heard(other);
+        heartbeats.recordContact(other);
         long begun = log.find(viewNumber);
         if (other.matched() < 0 && begun >= 0) {
             context.sender().base(from, log.baseAt(begun), log.numbersAt(begun));
         } else {
-            other.askAgain();
-            other.greets();
+            other.requestResponse();
+            other.onHello();
             boolean isBefore = viewNumber <= log.base().view().number();
             if (isBefore && other.matched() < 0 && other.rejectsAllAppends()) {
-                giveWay(from, "begins with view " + viewNumber);
+                handleLogGap(from, "begins with view " + viewNumber);
             }
         }
     }
@@ -212,12 +212,12 @@ final class Leader implements VotePredicate {
         }
         // With a log in memory, the joiners of a view vote as soon as it is committed, so also on what follows it.
         if (log.isAdmitting()) {
-            best = Math.min(best, isSomebodyBehind() ? log.viewAt() - 1 : log.viewAt());
+            best = Math.min(best, hasLaggingVoter() ? log.viewAt() - 1 : log.viewAt());
         }
         boolean more = best > delivery.committed();
         if (more) {
             delivery.commit(best);
-            spare(best);
+            skipCommitNotices(best);
         }
         return more;
     }
@@ -226,7 +226,7 @@ final class Leader implements VotePredicate {
      * True if a voter that is there lacks entries from before the newest view. No new member ever had these. If new members got votes and outnumbered the
      * others that are left, nobody could give that voter these entries.
      */
-    boolean isSomebodyBehind() {
+    boolean hasLaggingVoter() {
         for (Voter voter : log.config().all()) {
             boolean counts =
                     voter.ordinal() != context.ordinal() && !context.status().isGone(voter.id());
@@ -241,10 +241,10 @@ final class Leader implements VotePredicate {
      * Saves the message about a commit to members that know it by themselves. A member with other evidence of deaths
      * than this one may not know it, so it is told.
      */
-    private void spare(long committed) {
-        boolean calm = context.status().hasNoSuspects(log.view());
+    private void skipCommitNotices(long committed) {
+        boolean hasNoSuspects = context.status().hasNoSuspects(log.view());
         for (Progress other : targets) {
-            if (calm
+            if (hasNoSuspects
                     && other.knownCommitted() >= log.viewAt()
                     && context.quorum().ofTwo(log.config(), context.ordinal(), other.ordinal())) {
                 other.knows(committed);
@@ -273,10 +273,10 @@ final class Leader implements VotePredicate {
     }
 
     /** Starts a heartbeat round, whose answers confirm that this member is still the leader. */
-    long askRound() {
+    long startHeartbeatRound() {
         round++;
         for (Progress other : targets) {
-            other.askAgain();
+            other.requestResponse();
         }
         return round;
     }
@@ -290,28 +290,28 @@ final class Leader implements VotePredicate {
     }
 
     /** At each heartbeat: sends to all members, and steps down if no quorum has answered for too long (§6.2). */
-    void turn(long nowNanos) {
+    void tick(long nowNanos) {
         refresh();
-        if (!beats.isAnswered() && isQuorum(beats)) {
-            beats.answered();
+        if (!heartbeats.isAnswered() && isQuorum(heartbeats)) {
+            heartbeats.answered();
         }
-        boolean isAnswered = beats.isAnswered();
-        if (!beats.next(nowNanos)) {
+        boolean isAnswered = heartbeats.isAnswered();
+        if (!heartbeats.next(nowNanos)) {
             return;
         }
         round++;
-        part(nowNanos);
+        dropRemovedMembers(nowNanos);
         for (Progress other : targets) {
-            other.askAgain();
+            other.requestResponse();
         }
-        if (beats.isOverdue()) {
-            context.term().rest();
+        if (heartbeats.isOverdue()) {
+            context.term().stepDown();
         }
-        complainOfTheStuck(isAnswered);
+        reportStuckFollowers(isAnswered);
     }
 
     long nextDeadlineNanos() {
-        return targets.isEmpty() ? Long.MAX_VALUE : beats.nextDeadlineNanos();
+        return targets.isEmpty() ? Long.MAX_VALUE : heartbeats.nextDeadlineNanos();
     }
 
     /** Sends all members the entries that they lack. */
@@ -323,11 +323,11 @@ final class Leader implements VotePredicate {
                 stuck,
                 context.resumed(),
                 nowNanos,
-                beats.unansweredNanos(nowNanos));
+                heartbeats.unansweredNanos(nowNanos));
         for (Progress other : targets) {
             // A member that is no longer in the view may need entries that are not kept any more.
             boolean kept = other.next() > log.base().position();
-            while (kept && other.wants(log.last(), marks.committed()) && send(other, marks)) {
+            while (kept && other.shouldSend(log.last(), marks.committed()) && send(other, marks)) {
                 // as many frames as the windows allow
             }
         }
@@ -352,17 +352,17 @@ final class Leader implements VotePredicate {
     }
 
     /** The follower with the most entries, among the voters that are alive and want to stay. */
-    Optional<Progress> best() {
+    Optional<Progress> bestSuccessor() {
         Progress best = null;
         for (Progress other : targets) {
-            if (isFit(other) && (best == null || other.matched() > best.matched())) {
+            if (isEligibleSuccessor(other) && (best == null || other.matched() > best.matched())) {
                 best = other;
             }
         }
         return Optional.ofNullable(best);
     }
 
-    private boolean isFit(Progress other) {
+    private boolean isEligibleSuccessor(Progress other) {
         return log.config().has(other.ordinal())
                 && !context.status().isGone(other.id())
                 && !context.status().isLeaving(other.id());
@@ -411,7 +411,7 @@ final class Leader implements VotePredicate {
     }
 
     /** Drops removed members, once they have had time to learn of it. */
-    private void part(long nowNanos) {
+    private void dropRemovedMembers(long nowNanos) {
         for (Iterator<Progress> each = targets.iterator(); each.hasNext(); ) {
             Progress other = each.next();
             boolean in = log.view().contains(other.id())
@@ -433,7 +433,7 @@ final class Leader implements VotePredicate {
                     && (!log.config().has(member.ordinal())
                             || context.durable().isDurable() && !delivery.view().contains(member.id()));
             Progress other = new Progress(member, context.settings().windowBytes(), log.last() + 1, notStarted);
-            beats.watch(other);
+            heartbeats.watch(other);
             targets.add(other);
         }
     }
@@ -441,7 +441,7 @@ final class Leader implements VotePredicate {
     /** True if a voter that is not suspected has missed its response timeout. */
     boolean hasSilentVoter() {
         for (Progress other : targets) {
-            if (log.config().has(other.ordinal()) && !context.status().isGone(other.id()) && beats.isSilent(other, 0)) {
+            if (log.config().has(other.ordinal()) && !context.status().isGone(other.id()) && heartbeats.isSilent(other, 0)) {
                 return true;
             }
         }
@@ -455,13 +455,13 @@ final class Leader implements VotePredicate {
      * @param isAnswered whether a quorum answers. If not, this leader may be the one that hears nothing. It would take the votes from healthy
      *     members, and they could not elect another leader
      */
-    private void complainOfTheStuck(boolean isAnswered) {
+    private void reportStuckFollowers(boolean isAnswered) {
         boolean isNearlyFull = log.bytes() > context.logLimitBytes() / 4 * 3;
         Predicate<Progress> isAwaited = other ->
                 isNearlyFull && other.matched() < delivery.kept() && log.view().contains(other.id());
-        Progress stuck = targets.stuck(isAwaited, beats.limit());
+        Progress stuck = targets.stuck(isAwaited, heartbeats.limit());
         for (Progress other : targets) {
-            if (isAnswered && (other == stuck || isAwaited.test(other) && beats.isSilent(other, GRACE_BEATS))) {
+            if (isAnswered && (other == stuck || isAwaited.test(other) && heartbeats.isSilent(other, GRACE_BEATS))) {
                 context.host()
                         .complain(
                                 other.id(),

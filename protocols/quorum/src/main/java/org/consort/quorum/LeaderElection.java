@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 final class LeaderElection implements VotePredicate {
 
     private static final long MILLI = 1_000_000;
-    private static final long TURN_NANOS = 15 * MILLI;
-    private static final long AGAIN_NANOS = 60 * MILLI;
-    private static final int LONGEST_SHIFT = 8;
+    private static final long STAGGER_NANOS = 15 * MILLI;
+    private static final long RETRY_NANOS = 60 * MILLI;
+    private static final int MAX_SHIFT = 8;
     private static final long HELLO_NANOS = 100 * MILLI;
 
     private final RaftContext context;
@@ -21,9 +21,9 @@ final class LeaderElection implements VotePredicate {
     private final MemberStatus status;
     private final CommitDelivery delivery;
     private final ElectionTimer timer;
-    private final BitSet yes = new BitSet();
-    private final BitSet told = new BitSet();
-    private final List<Owed> owed = new ArrayList<>();
+    private final BitSet votes = new BitSet();
+    private final BitSet requested = new BitSet();
+    private final List<PendingResponse> pendingResponses = new ArrayList<>();
     private @Nullable MemberId lost;
     private long lostTerm = -1;
     private long dueNanos;
@@ -50,12 +50,12 @@ final class LeaderElection implements VotePredicate {
      * missing or has not started.
      */
     void begin(long nowNanos) {
-        dueNanos = nowNanos + seniority() * AGAIN_NANOS;
+        dueNanos = nowNanos + seniority() * RETRY_NANOS;
     }
 
     /** The leader was heard. It says for how long it has waited for the answers of a quorum. */
-    void heard(MemberId leader, long unansweredNanos, long nowNanos) {
-        if (timer.heard(leader, unansweredNanos, nowNanos)) {
+    void onLeaderContact(MemberId leader, long unansweredNanos, long nowNanos) {
+        if (timer.onLeaderContact(leader, unansweredNanos, nowNanos)) {
             term.endPreVote();
             tries = 0;
             yielded = false;
@@ -71,8 +71,8 @@ final class LeaderElection implements VotePredicate {
     }
 
     /** There is no leader: shortens the election timeout. */
-    void soon(long nowNanos) {
-        dueNanos = Math.min(dueNanos, nowNanos + AGAIN_NANOS + jitter(AGAIN_NANOS));
+    void shortenTimeout(long nowNanos) {
+        dueNanos = Math.min(dueNanos, nowNanos + RETRY_NANOS + jitter(RETRY_NANOS));
     }
 
     long nextDeadlineNanos() {
@@ -80,31 +80,31 @@ final class LeaderElection implements VotePredicate {
     }
 
     /** Starts a pre-vote if the election timeout is over. Does nothing at the leader. */
-    void turn(long nowNanos) {
+    void tick(long nowNanos) {
         if (term.isLeading()) {
             return;
         }
         if (timer.expires(nowNanos)) {
-            dueNanos = Math.min(dueNanos, nowNanos + seniority(term.leader().orElse(null)) * TURN_NANOS);
+            dueNanos = Math.min(dueNanos, nowNanos + seniority(term.leader().orElse(null)) * STAGGER_NANOS);
         }
-        noticeLoss(nowNanos);
+        detectLeaderLoss(nowNanos);
         onLivenessChanged(nowNanos);
         if (!context.durable().failureReason().isEmpty()) {
-            if (term.hasLeader() && !hearsLeader(context.self(), false, nowNanos)) {
+            if (term.hasLeader() && !hasLiveLeader(context.self(), false, nowNanos)) {
                 // Otherwise it would never report the stall, and would keep accepting joiners.
-                term.rest();
+                term.stepDown();
             }
             // A member that could not store its own vote does not become a candidate.
-            dueNanos = Math.max(dueNanos, nowNanos + AGAIN_NANOS);
+            dueNanos = Math.max(dueNanos, nowNanos + RETRY_NANOS);
         }
         if (nowNanos < dueNanos) {
             return;
         }
-        if (mayStand()) {
+        if (isPromotable()) {
             preVote(nowNanos);
         } else {
             dueNanos = nowNanos + HELLO_NANOS;
-            term.rest();
+            term.stepDown();
             if (!context.resumed()) {
                 sendHello();
             }
@@ -112,11 +112,11 @@ final class LeaderElection implements VotePredicate {
     }
 
     /** Becomes a candidate: after a pre-vote, or without one if the leader asks for that (§3.10). */
-    void stand(long nowNanos) {
-        if (mayStand() && !term.isLeading() && context.durable().failureReason().isEmpty()) {
-            again(nowNanos);
-            term.stand(context.self());
-            askAll();
+    void campaign(long nowNanos) {
+        if (isPromotable() && !term.isLeading() && context.durable().failureReason().isEmpty()) {
+            resetTimeout(nowNanos);
+            term.becomeCandidate(context.self());
+            requestVotes();
             count(nowNanos);
         }
     }
@@ -125,21 +125,21 @@ final class LeaderElection implements VotePredicate {
     void linkUp(MemberId peer) {
         for (Voter voter : log.nextConfig().all()) {
             if (voter.id().equals(peer)) {
-                told.clear(voter.ordinal());
+                requested.clear(voter.ordinal());
             }
         }
     }
 
     /** Sends the requests and answers of a burst. The term and the vote in them are final now. */
     void burstEnd() {
-        for (Owed answer : owed) {
-            context.sender().vote(answer.to(), !answer.isPreVote(), answer.yes(), answer.asked());
+        for (PendingResponse answer : pendingResponses) {
+            context.sender().vote(answer.to(), !answer.isPreVote(), answer.granted(), answer.requestTerm());
         }
-        owed.clear();
+        pendingResponses.clear();
         boolean asks = term.role() == TermState.Role.PRE_CANDIDATE || term.role() == TermState.Role.CANDIDATE;
         for (Voter voter : asks ? log.nextConfig().all() : List.<Voter>of()) {
-            if (!told.get(voter.ordinal()) && !yes.get(voter.ordinal()) && ask(voter)) {
-                told.set(voter.ordinal());
+            if (!requested.get(voter.ordinal()) && !votes.get(voter.ordinal()) && requestVote(voter)) {
+                requested.set(voter.ordinal());
             }
         }
     }
@@ -148,27 +148,27 @@ final class LeaderElection implements VotePredicate {
      * Another member requests a vote in its term, or a pre-vote for the next one. A member whose log has not begun votes for any: only those ask it that
      * know its view to be committed, and it holds nothing that they could lack.
      */
-    void asked(MemberId from, Asked asked, long nowNanos) {
-        if (term.reach(asked.term())) {
-            soon(nowNanos);
+    void onVoteRequest(MemberId from, VoteRequest request, long nowNanos) {
+        if (term.advanceTo(request.term())) {
+            shortenTimeout(nowNanos);
         }
-        boolean could = asked.term() == term.number()
+        boolean could = request.term() == term.number()
                 && (log.base().isUnknown()
                         ? !context.durable().isDurable()
-                        : asked.isUpToDate(log.last(), log.lastTerm()));
+                        : request.isUpToDate(log.last(), log.lastTerm()));
         boolean grants;
-        if (asked.isPreVote()) {
-            grants = could && !hearsLeader(from, asked.leaderIsDead(), nowNanos);
-            breakTie(from, asked, grants, nowNanos);
+        if (request.isPreVote()) {
+            grants = could && !hasLiveLeader(from, request.leaderIsDead(), nowNanos);
+            breakTie(from, request, grants, nowNanos);
         } else {
             grants = could && !term.isLeading() && term.voteFor(from);
             if (grants) {
-                term.rest();
+                term.stepDown();
                 voted(nowNanos);
             }
         }
-        if (owed.size() < VoterConfiguration.VOTER_LIMIT) {
-            owed.add(new Owed(from, asked.isPreVote(), grants, asked.term()));
+        if (pendingResponses.size() < VoterConfiguration.VOTER_LIMIT) {
+            pendingResponses.add(new PendingResponse(from, request.isPreVote(), grants, request.term()));
         }
     }
 
@@ -177,18 +177,18 @@ final class LeaderElection implements VotePredicate {
      * candidate go first, but only once: that one may be unable to win. It asks a worse candidate again, which may have heard the leader
      * a moment ago.
      */
-    private void breakTie(MemberId from, Asked asked, boolean grants, long nowNanos) {
-        boolean isAhead = !asked.isUpToDate(log.last(), log.lastTerm());
-        boolean isEqual = asked.last() == log.last() && asked.lastTerm() == log.lastTerm();
+    private void breakTie(MemberId from, VoteRequest request, boolean grants, long nowNanos) {
+        boolean isAhead = !request.isUpToDate(log.last(), log.lastTerm());
+        boolean isEqual = request.last() == log.last() && request.lastTerm() == log.lastTerm();
         if (isAhead && term.role() == TermState.Role.PRE_CANDIDATE) {
             linkUp(from);
-        } else if (grants && !yielded && mayStand() && (!isEqual || isOlder(from))) {
+        } else if (grants && !yielded && isPromotable() && (!isEqual || isOlder(from))) {
             yielded = true;
             term.endPreVote();
             timer.stop();
             // About one round trip: answers to this member's own pre-vote must not make it a candidate after all.
-            long waitNanos = Math.max(2 * TURN_NANOS, timer.responseNanos() / 2 - 3 * TURN_NANOS);
-            dueNanos = nowNanos + waitNanos + seniority(term.leader().orElse(null)) * TURN_NANOS;
+            long waitNanos = Math.max(2 * STAGGER_NANOS, timer.responseNanos() / 2 - 3 * STAGGER_NANOS);
+            dueNanos = nowNanos + waitNanos + seniority(term.leader().orElse(null)) * STAGGER_NANOS;
         }
     }
 
@@ -197,17 +197,17 @@ final class LeaderElection implements VotePredicate {
     }
 
     /** Handles an answer, with the term of the member that gives it. */
-    void answered(MemberId from, Answer answer, long nowNanos) {
-        if (term.reach(answer.term())) {
-            soon(nowNanos);
+    void onVoteResponse(MemberId from, VoteResponse answer, long nowNanos) {
+        if (term.advanceTo(answer.term())) {
+            shortenTimeout(nowNanos);
         }
         TermState.Role role = answer.isPreVote() ? TermState.Role.PRE_CANDIDATE : TermState.Role.CANDIDATE;
-        if (!answer.yes() || answer.asked() != term.number() || term.role() != role) {
+        if (!answer.granted() || answer.requestTerm() != term.number() || term.role() != role) {
             return;
         }
         for (Voter voter : log.nextConfig().all()) {
             if (voter.id().equals(from)) {
-                yes.set(voter.ordinal());
+                votes.set(voter.ordinal());
             }
         }
         count(nowNanos);
@@ -215,7 +215,7 @@ final class LeaderElection implements VotePredicate {
 
     @Override
     public boolean has(int ordinal) {
-        return yes.get(ordinal);
+        return votes.get(ordinal);
     }
 
     /**
@@ -227,7 +227,7 @@ final class LeaderElection implements VotePredicate {
      * @param lastTerm the term of that position
      * @param leaderIsDead whether the sender has proof that the leader of its term is dead
      */
-    record Asked(long term, boolean isPreVote, long last, long lastTerm, boolean leaderIsDead) {
+    record VoteRequest(long term, boolean isPreVote, long last, long lastTerm, boolean leaderIsDead) {
 
         /** True if the sender's log contains everything that a member whose log ends here can have committed (§3.6.1). */
         boolean isUpToDate(long otherLast, long otherLastTerm) {
@@ -235,18 +235,18 @@ final class LeaderElection implements VotePredicate {
         }
     }
 
-    /** An answer, with the term of the member that gives it, to a request from the term {@code asked}. */
-    record Answer(long term, boolean isPreVote, boolean yes, long asked) {}
+    /** An answer, with the term of the member that gives it, to a request from the term {@code requestTerm}. */
+    record VoteResponse(long term, boolean isPreVote, boolean granted, long requestTerm) {}
 
     /** An answer that must still be sent. */
-    private record Owed(MemberId to, boolean isPreVote, boolean yes, long asked) {}
+    private record PendingResponse(MemberId to, boolean isPreVote, boolean granted, long requestTerm) {}
 
     /**
      * Whether this member may become a candidate. A voter may. So may a member whose vote is taken away by a
      * configuration that is not known to be committed: it can be the only one that has this configuration, and then no
      * member without it is elected (§4.2.2). Its own vote does not count.
      */
-    private boolean mayStand() {
+    private boolean isPromotable() {
         if (log.base().isUnknown()) {
             return false;
         }
@@ -256,12 +256,12 @@ final class LeaderElection implements VotePredicate {
     }
 
     /** If the leader is suspected or dead, the oldest remaining voter does not wait. */
-    private void noticeLoss(long nowNanos) {
+    private void detectLeaderLoss(long nowNanos) {
         MemberId leader = term.leader().orElse(null);
         if (leader != null && status.isGone(leader) && (!leader.equals(lost) || lostTerm != term.number())) {
             lost = leader;
             lostTerm = term.number();
-            dueNanos = Math.min(dueNanos, nowNanos + seniority() * TURN_NANOS);
+            dueNanos = Math.min(dueNanos, nowNanos + seniority() * STAGGER_NANOS);
         }
     }
 
@@ -271,7 +271,7 @@ final class LeaderElection implements VotePredicate {
             knownChanges = status.changes();
             if (!term.hasLeader()) {
                 tries = 0;
-                soon(nowNanos);
+                shortenTimeout(nowNanos);
             }
         }
     }
@@ -282,19 +282,19 @@ final class LeaderElection implements VotePredicate {
             lost = leader;
             lostTerm = term.number();
         }
-        again(nowNanos);
-        term.preVote();
-        askAll();
+        resetTimeout(nowNanos);
+        term.becomePreCandidate();
+        requestVotes();
         count(nowNanos);
     }
 
-    private void again(long nowNanos) {
+    private void resetTimeout(long nowNanos) {
         attempt++;
         timer.stop();
         // On a slow network, the answers take longer than the first pauses.
-        long firstNanos = Math.max(AGAIN_NANOS, timer.responseNanos() * 2 / 5);
-        long pauseNanos = Math.min(firstNanos << Math.min(tries++, LONGEST_SHIFT), electionNanos());
-        dueNanos = nowNanos + pauseNanos + jitter(pauseNanos) + seniority() * TURN_NANOS;
+        long firstNanos = Math.max(RETRY_NANOS, timer.responseNanos() * 2 / 5);
+        long pauseNanos = Math.min(firstNanos << Math.min(tries++, MAX_SHIFT), electionNanos());
+        dueNanos = nowNanos + pauseNanos + jitter(pauseNanos) + seniority() * STAGGER_NANOS;
     }
 
     /**
@@ -311,33 +311,33 @@ final class LeaderElection implements VotePredicate {
     private void count(long nowNanos) {
         boolean isElected = isElected();
         if (term.role() == TermState.Role.PRE_CANDIDATE && isElected) {
-            stand(nowNanos);
+            campaign(nowNanos);
         } else if (term.role() == TermState.Role.CANDIDATE && isElected) {
-            term.lead(context.self());
+            term.becomeLeader(context.self());
         }
     }
 
-    private void askAll() {
-        told.clear();
-        yes.clear();
-        yes.set(context.ordinal());
+    private void requestVotes() {
+        requested.clear();
+        votes.clear();
+        votes.set(context.ordinal());
     }
 
-    private boolean ask(Voter voter) {
+    private boolean requestVote(Voter voter) {
         MemberId leader = lost;
         boolean dead = leader != null && lostTerm == term.number() && status.isCrashed(leader);
-        return context.sender().ask(voter.id(), term.role() == TermState.Role.CANDIDATE, log, dead);
+        return context.sender().requestVote(voter.id(), term.role() == TermState.Role.CANDIDATE, log, dead);
     }
 
-    private boolean hearsLeader(MemberId asker, boolean leaderIsDead, long nowNanos) {
+    private boolean hasLiveLeader(MemberId candidate, boolean leaderIsDead, long nowNanos) {
         if (term.isLeading()) {
             return true;
         }
         MemberId leader = term.leader().orElse(null);
-        if (leader == null || leader.equals(asker) || status.isGone(leader) || leaderIsDead) {
+        if (leader == null || leader.equals(candidate) || status.isGone(leader) || leaderIsDead) {
             return false;
         }
-        return timer.hearsLeader(nowNanos);
+        return timer.hasRecentLeaderContact(nowNanos);
     }
 
     private void sendHello() {

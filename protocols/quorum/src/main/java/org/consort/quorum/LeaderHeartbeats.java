@@ -29,7 +29,7 @@ final class LeaderHeartbeats implements VotePredicate {
     /** Starts to wait for a member's answers. The former leader has been silent for one timeout already. */
     void watch(Progress other) {
         long silentNanos = timer.hasExpiredFor(other.id()) ? timer.timeoutNanos() : 0;
-        other.heard(count - 1 - silentNanos / intervalNanos, true);
+        other.recordContact(count - 1 - silentNanos / intervalNanos, true);
     }
 
     long nextDeadlineNanos() {
@@ -46,19 +46,19 @@ final class LeaderHeartbeats implements VotePredicate {
         return true;
     }
 
-    void heard(Progress other) {
-        other.heard(count, true);
+    void recordContact(Progress other) {
+        other.recordContact(count, true);
     }
 
     /** On a slow link, a member's answers queue behind its blocks. So blocks count as well when the leader checks its quorum. */
     void submitted(Progress other) {
-        other.heard(count, false);
+        other.recordContact(count, false);
     }
 
     @Override
     public boolean has(int ordinal) {
         Progress other = targets.find(ordinal);
-        return ordinal == context.ordinal() || other != null && other.heardBeat() >= oldestUnanswered;
+        return ordinal == context.ordinal() || other != null && other.lastContactBeat() >= oldestUnanswered;
     }
 
     /** True if a quorum was heard since the latest heartbeat. */

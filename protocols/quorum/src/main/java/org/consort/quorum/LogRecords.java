@@ -80,6 +80,6 @@ final class LogRecords {
 
     static void readTerm(ByteReader in, TermState into) {
         long number = in.getCounter();
-        into.recall(number, in.getFlag() ? java.util.Optional.of(in.getId()) : java.util.Optional.empty());
+        into.restore(number, in.getFlag() ? java.util.Optional.of(in.getId()) : java.util.Optional.empty());
     }
 }

@@ -18,12 +18,12 @@ import org.consort.View;
 final class MemberStatus {
 
     /** A request to join that is not repeated within this time is dropped. */
-    private static final long ASKED_NANOS = 2_000_000_000L;
+    private static final long JOIN_REQUEST_TTL_NANOS = 2_000_000_000L;
 
     private static final int DEPARTED_LIMIT = 256;
     private static final int JOINER_LIMIT = 64;
 
-    private record Joiner(Member member, long askedNanos) {}
+    private record Joiner(Member member, long requestedNanos) {}
 
     private final Set<MemberId> suspected = new HashSet<>();
     private final Set<MemberId> crashed = new HashSet<>();
@@ -136,7 +136,7 @@ final class MemberStatus {
     /** Joiners with a recent request, whose names are free in a view of these members. */
     List<Member> joiners(List<Member> members, long nowNanos) {
         List<Member> waiting = new ArrayList<>();
-        joiners.values().removeIf(joiner -> nowNanos - joiner.askedNanos > ASKED_NANOS);
+        joiners.values().removeIf(joiner -> nowNanos - joiner.requestedNanos > JOIN_REQUEST_TTL_NANOS);
         for (Joiner joiner : joiners.values()) {
             boolean free = true;
             for (Member member : members) {

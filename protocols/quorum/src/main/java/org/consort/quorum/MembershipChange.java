@@ -22,9 +22,9 @@ final class MembershipChange {
     private final MemberStatus status;
     private final CommitDelivery delivery;
     private final Leader leader;
-    private long handOverUntilNanos = Long.MIN_VALUE;
+    private long transferUntilNanos = Long.MIN_VALUE;
     private long restUntilNanos = Long.MIN_VALUE;
-    private long standDueNanos = Long.MIN_VALUE;
+    private long timeoutNowDueNanos = Long.MIN_VALUE;
     private long settledAt = -1;
     private long settledStatus = -1;
     private String obstacle = "";
@@ -71,19 +71,19 @@ final class MembershipChange {
         }
         // A joint configuration can't be withdrawn. If too few disks could store it, it would stop the group.
         if (nowNanos > probeUntilNanos) {
-            leader.append(EntryContent.Nothing.AT_ALL);
+            leader.append(EntryContent.NoOp.AT_ALL);
             probeAt = log.last();
         }
         probeUntilNanos = nowNanos + PROBE_NANOS;
         VoterConfiguration joint = log.bound(VoterConfiguration.ofDisks(wanted, expected, Stage.FIXED));
         if (context.quorum().of(joint, voter -> voter == context.ordinal() || leader.matched(voter) >= probeAt)
-                && askFixed(wanted, Stage.FIXED)) {
+                && beginFixedTransition(wanted, Stage.FIXED)) {
             probeUntilNanos = Long.MIN_VALUE;
         }
     }
 
     /** Starts the transition to other fixed voters, if the new ones have caught up. Returns true if it did. */
-    private boolean askFixed(List<VoterId> wanted, Stage stage) {
+    private boolean beginFixedTransition(List<VoterId> wanted, Stage stage) {
         List<VoterId> now = log.storedConfig().disks().ids();
         for (VoterId voter : wanted) {
             if (!now.contains(voter)
@@ -116,8 +116,8 @@ final class MembershipChange {
         }
         if (!log.config().has(context.ordinal())) {
             // This leader has committed its own removal from the voters (§4.2.2).
-            leader.best().ifPresent(successor -> context.sender().plain(successor.id(), MessageKind.TIMEOUT_NOW));
-            context.term().rest();
+            leader.bestSuccessor().ifPresent(successor -> context.sender().plain(successor.id(), MessageKind.TIMEOUT_NOW));
+            context.term().stepDown();
             return false;
         }
         boolean waits = false;
@@ -126,7 +126,7 @@ final class MembershipChange {
                 waits = true;
                 List<VoterId> more = new ArrayList<>(voters);
                 more.add(VoterId.of(member));
-                if (askFixed(more, stored.stage())) {
+                if (beginFixedTransition(more, stored.stage())) {
                     return true;
                 }
             }
@@ -184,24 +184,24 @@ final class MembershipChange {
     }
 
     /** Transfers the leadership if this member wants to leave (§3.10). */
-    void handOver(boolean leaves, long nowNanos) {
+    void transferLeadership(boolean leaves, long nowNanos) {
         if (!leaves || nowNanos < restUntilNanos || !context.log().config().has(context.ordinal())) {
             return;
         }
-        Optional<Progress> successor = leader.best();
+        Optional<Progress> successor = leader.bestSuccessor();
         if (successor.isEmpty() || !leader.isEstablished()) {
             return;
         }
         if (!leader.isClosed()) {
             leader.close(true);
-            handOverUntilNanos = nowNanos + context.settings().electionNanos();
-        } else if (nowNanos >= handOverUntilNanos) {
+            transferUntilNanos = nowNanos + context.settings().electionNanos();
+        } else if (nowNanos >= transferUntilNanos) {
             leader.close(false);
             restUntilNanos = nowNanos + context.settings().electionNanos();
             return;
         }
-        if (successor.get().matched() == log.last() && nowNanos >= standDueNanos) {
-            standDueNanos = nowNanos + context.heartbeatNanos();
+        if (successor.get().matched() == log.last() && nowNanos >= timeoutNowDueNanos) {
+            timeoutNowDueNanos = nowNanos + context.heartbeatNanos();
             context.sender().plain(successor.get().id(), MessageKind.TIMEOUT_NOW);
         }
     }
@@ -214,11 +214,11 @@ final class MembershipChange {
         VoterConfiguration config = log.config();
         obstacle = "";
         List<Voter> next = voters(config, true);
-        if (isOf(config, next) || ask(config, next)) {
+        if (isOf(config, next) || beginTransition(config, next)) {
             return;
         }
         List<Voter> withLeavers = voters(config, false);
-        boolean isEnough = isOf(config, withLeavers) || ask(config, withLeavers);
+        boolean isEnough = isOf(config, withLeavers) || beginTransition(config, withLeavers);
         obstacle = isEnough ? "" : "too few voters would remain to continue";
     }
 
@@ -227,7 +227,7 @@ final class MembershipChange {
         for (Member member : log.view().members()) {
             boolean votes = config.has(member.ordinal());
             boolean isOut = leaversGo ? mustBeRemoved(member) : isGone(member);
-            if (!isOut && (votes || !leader.isSomebodyBehind() && hasBegun(member))) {
+            if (!isOut && (votes || !leader.hasLaggingVoter() && hasBegun(member))) {
                 next.add(new Voter(member.ordinal(), member.id()));
             }
         }
@@ -243,7 +243,7 @@ final class MembershipChange {
     }
 
     /** Starts the transition to other voters. Returns false if they, or the old voters, are not a quorum. */
-    private boolean ask(VoterConfiguration config, List<Voter> next) {
+    private boolean beginTransition(VoterConfiguration config, List<Voter> next) {
         VoterConfiguration joint = config.joinedBy(next);
         if (!context.quorum().allows(next, config) || !isAvailable(joint)) {
             return false;

@@ -37,7 +37,7 @@ final class MessageKind {
     /** From the leader: nobody has the entries that you lack, so continue after them as a witness. */
     static final int SKIP = 16;
 
-    static final int ENTRY_NOTHING = 0;
+    static final int ENTRY_NO_OP = 0;
     static final int ENTRY_BLOCK = 1;
     static final int ENTRY_OWN = 2;
     static final int ENTRY_VIEW = 3;
@@ -48,7 +48,7 @@ final class MessageKind {
     static final int BLOCK_HEADER_BYTES = 30;
 
     /** The minimum size of an entry. */
-    static final int LEAST_ENTRY_BYTES = 9;
+    static final int MIN_ENTRY_BYTES = 9;
 
     /** A term beyond this is invalid: there were never so many elections. */
     static final long TERM_LIMIT = 1L << 48;

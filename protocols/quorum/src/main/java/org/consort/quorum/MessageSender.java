@@ -41,7 +41,7 @@ final class MessageSender {
         return send(to, begin(MessageKind.REFUSED).putLong(Math.max(0, committed)));
     }
 
-    boolean ask(MemberId to, boolean real, RaftLog log, boolean leaderIsDead) {
+    boolean requestVote(MemberId to, boolean real, RaftLog log, boolean leaderIsDead) {
         return send(
                 to,
                 begin(MessageKind.REQUEST_VOTE)

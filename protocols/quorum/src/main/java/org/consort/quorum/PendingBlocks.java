@@ -21,7 +21,7 @@ final class PendingBlocks {
     private final Deque<Block> blocks = new ArrayDeque<>();
     private long first = 1;
     private long sent;
-    private long handedUp;
+    private long lastDelivered;
     private long bytes;
 
     PendingBlocks(int ordinal, RaftLog log, MessageSender sender) {
@@ -73,22 +73,22 @@ final class PendingBlocks {
     /** Takes over blocks of an earlier epoch, which has delivered those with level {@code BEST_EFFORT} already. */
     void resume(List<Block> pending) {
         pending.forEach(this::submit);
-        handedUp = last();
+        lastDelivered = last();
     }
 
     /** Delivers new blocks with level {@code BEST_EFFORT}: their origin is the first to see them. */
-    void handUp(CommitDelivery delivery) {
-        if (handedUp == last()) {
+    void deliverBestEffort(CommitDelivery delivery) {
+        if (lastDelivered == last()) {
             return;
         }
         long number = first;
         for (Block block : blocks) {
-            if (number > handedUp) {
+            if (number > lastDelivered) {
                 delivery.deliverBestEffort(number, block);
             }
             number++;
         }
-        handedUp = last();
+        lastDelivered = last();
     }
 
     /** A block is committed: releases it, and all before it. */
@@ -102,7 +102,7 @@ final class PendingBlocks {
     }
 
     /** What was sent may be lost, so all blocks that are not in the log of this member are sent again. */
-    void sendAgain() {
+    void retransmit() {
         sent = log.lastNumber(ordinal);
     }
 
@@ -115,7 +115,7 @@ final class PendingBlocks {
         long next = first;
         for (Block block : blocks) {
             if (next > log.lastNumber(ordinal)) {
-                delivery.seen(log.append(term, new EntryContent.BlockEntry(next, block)));
+                delivery.onAppended(log.append(term, new EntryContent.BlockEntry(next, block)));
                 any = true;
             }
             next++;

@@ -12,16 +12,16 @@ final class Progress {
     private final int windowBytes;
     private long matched = -1;
     private long next;
-    private long toldCommitted = -1;
-    private long underWayBytes;
+    private long knownCommitted = -1;
+    private long inFlightBytes;
     private boolean probing = true;
     private boolean waiting;
     private boolean notStarted;
     private int refusals;
-    private long heardBeat;
+    private long lastContactBeat;
     private long answeredBeat;
     private long round;
-    private long partingNanos = Long.MAX_VALUE;
+    private long removalNanos = Long.MAX_VALUE;
 
     /** @param notStarted true for a member whose log has not begun yet: it is sent no entries until it answers */
     Progress(Voter member, int windowBytes, long next, boolean notStarted) {
@@ -47,7 +47,7 @@ final class Progress {
 
     /** The last commit position that the member knows; -1 if that is not known. */
     long knownCommitted() {
-        return toldCommitted;
+        return knownCommitted;
     }
 
     /** The next position to send. */
@@ -59,8 +59,8 @@ final class Progress {
         return round;
     }
 
-    long heardBeat() {
-        return heardBeat;
+    long lastContactBeat() {
+        return lastContactBeat;
     }
 
     long answeredBeat() {
@@ -68,8 +68,8 @@ final class Progress {
     }
 
     /** A frame has arrived from the member. Only an answer shows that it also hears the leader. */
-    void heard(long beat, boolean isAnswer) {
-        heardBeat = beat;
+    void recordContact(long beat, boolean isAnswer) {
+        lastContactBeat = beat;
         answeredBeat = isAnswer ? beat : answeredBeat;
     }
 
@@ -79,26 +79,26 @@ final class Progress {
         next = matched < 0 ? Math.min(next, lastPosition + 1) : matched + 1;
         probing = true;
         waiting = false;
-        underWayBytes = 0;
-        toldCommitted = -1;
+        inFlightBytes = 0;
+        knownCommitted = -1;
         return Math.max(0, before - next);
     }
 
     /** Requests an answer, even if there is nothing new to send. */
-    void askAgain() {
+    void requestResponse() {
         waiting = false;
-        toldCommitted = -1;
+        knownCommitted = -1;
     }
 
     /** The member holds all entries up to a position. */
     void appended(long upTo, long answeredRound, RaftLog log) {
         round = Math.max(round, answeredRound);
         for (long position = Math.max(matched, log.base().position()) + 1; position <= upTo; position++) {
-            underWayBytes -= position < next ? log.at(position).bytes() : 0;
+            inFlightBytes -= position < next ? log.at(position).bytes() : 0;
         }
         matched = Math.max(matched, upTo);
         next = Math.max(next, matched + 1);
-        underWayBytes = matched + 1 == next ? 0 : Math.max(0, underWayBytes);
+        inFlightBytes = matched + 1 == next ? 0 : Math.max(0, inFlightBytes);
         probing = false;
         waiting = false;
         notStarted = false;
@@ -109,7 +109,7 @@ final class Progress {
     void refused(long committedThere) {
         matched = Math.max(matched, committedThere);
         next = matched + 1;
-        underWayBytes = 0;
+        inFlightBytes = 0;
         probing = true;
         waiting = false;
         notStarted = false;
@@ -130,31 +130,31 @@ final class Progress {
     }
 
     /** The member says that its log has not begun, which counts as a refusal. */
-    void greets() {
+    void onHello() {
         refusals++;
     }
 
     /** True if there is something to send, and it may be sent now. */
-    boolean wants(long last, long committed) {
+    boolean shouldSend(long last, long committed) {
         if (waiting) {
             return false;
         }
-        boolean entries = next <= last && !notStarted && underWayBytes < windowBytes;
-        return entries || probing || toldCommitted < committed;
+        boolean entries = next <= last && !notStarted && inFlightBytes < windowBytes;
+        return entries || probing || knownCommitted < committed;
     }
 
     /**
-     * True if a frame with this many bytes of entries may take another one. An empty frame may, if {@link #wants} has
+     * True if a frame with this many bytes of entries may take another one. An empty frame may, if {@link #shouldSend} has
      * entries to send.
      */
-    boolean takesMore(int entryBytes) {
-        return !notStarted && underWayBytes + entryBytes < windowBytes;
+    boolean hasRoom(int entryBytes) {
+        return !notStarted && inFlightBytes + entryBytes < windowBytes;
     }
 
     void sent(int entries, long bytes, long committed) {
         next += entries;
-        underWayBytes += bytes;
-        toldCommitted = committed;
+        inFlightBytes += bytes;
+        knownCommitted = committed;
         waiting = probing;
     }
 
@@ -165,21 +165,21 @@ final class Progress {
 
     /** The member knows by itself what is committed, as soon as it gets it. */
     void knows(long committed) {
-        if (!probing && toldCommitted >= 0 && next > committed) {
-            toldCommitted = Math.max(toldCommitted, committed);
+        if (!probing && knownCommitted >= 0 && next > committed) {
+            knownCommitted = Math.max(knownCommitted, committed);
         }
     }
 
     /** The member is in neither the view nor the configuration. Returns true when it has had enough time to learn of that. */
     boolean isOver(long nowNanos, long timeoutNanos) {
-        if (partingNanos == Long.MAX_VALUE) {
-            partingNanos = nowNanos + timeoutNanos;
+        if (removalNanos == Long.MAX_VALUE) {
+            removalNanos = nowNanos + timeoutNanos;
         }
-        return nowNanos >= partingNanos;
+        return nowNanos >= removalNanos;
     }
 
     /** The member is in the view or the configuration, again or still. */
     void stays() {
-        partingNanos = Long.MAX_VALUE;
+        removalNanos = Long.MAX_VALUE;
     }
 }

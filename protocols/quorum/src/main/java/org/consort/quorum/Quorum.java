@@ -12,12 +12,12 @@ final class Quorum {
     private final View.Policy policy;
     private final List<String> configured;
     private final MemberStatus status;
-    private final boolean deadComeBack;
+    private final boolean hasFixedVoters;
 
-    /** @param deadComeBack true if the voters are fixed. A quorum is then a majority of them, without exceptions */
-    Quorum(View view, MemberStatus status, boolean deadComeBack) {
-        this.deadComeBack = deadComeBack;
-        this.policy = deadComeBack ? View.Policy.MAJORITY : view.policy();
+    /** @param hasFixedVoters true if the voters are fixed. A quorum is then a majority of them, without exceptions */
+    Quorum(View view, MemberStatus status, boolean hasFixedVoters) {
+        this.hasFixedVoters = hasFixedVoters;
+        this.policy = hasFixedVoters ? View.Policy.MAJORITY : view.policy();
         this.configured = view.quorumOf();
         this.status = status;
     }
@@ -43,7 +43,7 @@ final class Quorum {
      * leader sends before they are stable on its own disk. See {@code docs/internals/adr/0036-follower-commit-in-small-groups.md}.
      */
     boolean ofTwo(VoterConfiguration config, int leader, int other) {
-        return !deadComeBack && of(config, new Two(leader, other));
+        return !hasFixedVoters && of(config, new Two(leader, other));
     }
 
     private record Two(int leader, int other) implements VotePredicate {
@@ -83,7 +83,7 @@ final class Quorum {
         if (policy == View.Policy.STATIC) {
             return majority && (yes == voters.size() || hasConfiguredMajority(voters, votes));
         }
-        return majority || isHalfEnough && !deadComeBack && isLivingHalf(voters, votes, counted);
+        return majority || isHalfEnough && !hasFixedVoters && isLivingHalf(voters, votes, counted);
     }
 
     /**
@@ -91,7 +91,7 @@ final class Quorum {
      * each majority of all, and of any part of them with which others reckon.
      */
     private boolean counts(Voter voter) {
-        return deadComeBack || !status.hasNeverEntered(voter.id());
+        return hasFixedVoters || !status.hasNeverEntered(voter.id());
     }
 
     /** True if exactly half are proven dead, and all others agree. */

@@ -58,7 +58,7 @@ final class QuorumProtocol implements Protocol {
     public void stored(long token, long nowNanos) {
         if (!host.isOut()) {
             machine().stored(token);
-            machine().turn(nowNanos);
+            machine().advance(nowNanos);
         }
     }
 
@@ -66,7 +66,7 @@ final class QuorumProtocol implements Protocol {
     public void diskFails(String why, long nowNanos) {
         if (!host.isOut()) {
             machine().diskFails(why);
-            machine().turn(nowNanos);
+            machine().advance(nowNanos);
         }
     }
 
@@ -104,7 +104,7 @@ final class QuorumProtocol implements Protocol {
         FrameHandler handler = frameHandler;
         if (handler != null && !host.isOut()) {
             handler.frame(machine().known(from), new ByteReader(slab, offset, length), nowNanos);
-            machine().turn(nowNanos);
+            machine().advance(nowNanos);
         }
     }
 
@@ -112,7 +112,7 @@ final class QuorumProtocol implements Protocol {
     public void linkUp(MemberId peer, long nowNanos) {
         if (!host.isOut()) {
             machine().linkUp(machine().known(peer));
-            machine().turn(nowNanos);
+            machine().advance(nowNanos);
         }
     }
 
@@ -126,37 +126,37 @@ final class QuorumProtocol implements Protocol {
     @Override
     public void suspect(MemberId peer, boolean suspected, long nowNanos) {
         machine().status.suspect(peer, suspected);
-        machine().turn(nowNanos);
+        machine().advance(nowNanos);
     }
 
     @Override
     public void crashed(MemberId peer, long nowNanos) {
         machine().status.crashed(peer);
-        machine().turn(nowNanos);
+        machine().advance(nowNanos);
     }
 
     @Override
     public void neverEntered(MemberId peer, long nowNanos) {
         machine().status.neverEntered(peer);
-        machine().turn(nowNanos);
+        machine().advance(nowNanos);
     }
 
     @Override
     public void admit(Member joiner, long nowNanos) {
         machine().admit(joiner, nowNanos);
-        machine().turn(nowNanos);
+        machine().advance(nowNanos);
     }
 
     @Override
     public void leave(long nowNanos) {
         machine().leave();
-        machine().turn(nowNanos);
+        machine().advance(nowNanos);
     }
 
     @Override
     public void changeVoters(List<VoterId> expected, List<VoterId> wanted, long nowNanos) {
         machine().changeVoters(expected, wanted, nowNanos);
-        machine().turn(nowNanos);
+        machine().advance(nowNanos);
     }
 
     @Override
@@ -176,7 +176,7 @@ final class QuorumProtocol implements Protocol {
 
     @Override
     public void deadline(long nowNanos) {
-        machine().turn(nowNanos);
+        machine().advance(nowNanos);
     }
 
     @Override
@@ -187,7 +187,7 @@ final class QuorumProtocol implements Protocol {
     @Override
     public void burstEnd(long nowNanos) {
         if (machine != null && !host.isOut()) {
-            machine.turn(nowNanos);
+            machine.advance(nowNanos);
             machine.burstEnd(nowNanos);
         }
     }

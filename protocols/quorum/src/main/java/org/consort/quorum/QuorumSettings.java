@@ -9,10 +9,10 @@ import org.consort.spi.Settings;
  * @param windowBytes how many bytes of its own blocks a member may have in flight, and how many bytes of all blocks a
  *     leader sends to one member ahead of its answers
  * @param logBytes how many bytes are kept for the slowest member before the others wait for it; 0 if the memory budget decides
- * @param leastSilenceNanos the configured election timeout, or 0: the host's response timeout applies if it is longer
+ * @param minSilenceNanos the configured election timeout, or 0: the host's response timeout applies if it is longer
  * @param storage what outlives a process
  */
-record QuorumSettings(int windowBytes, long logBytes, long leastSilenceNanos, Storage storage) {
+record QuorumSettings(int windowBytes, long logBytes, long minSilenceNanos, Storage storage) {
 
     /** Where term, vote and log are kept. */
     enum Storage {
@@ -49,11 +49,11 @@ record QuorumSettings(int windowBytes, long logBytes, long leastSilenceNanos, St
 
     /** How long a whole election may take, with its writes to disk. Other steps that are not urgent are repeated after this time, too. */
     long electionNanos() {
-        return leastSilenceNanos == 0 ? ELECTION_NANOS : leastSilenceNanos;
+        return minSilenceNanos == 0 ? ELECTION_NANOS : minSilenceNanos;
     }
 
     /** The heartbeat interval of a leader that has nothing to send, if members wait at least so long for it. */
     long heartbeatNanos(long responseNanos) {
-        return Math.min(electionNanos() / BEATS, Math.max(leastSilenceNanos, responseNanos) / 3);
+        return Math.min(electionNanos() / BEATS, Math.max(minSilenceNanos, responseNanos) / 3);
     }
 }

@@ -27,7 +27,7 @@ final class RaftLog {
     private long viewAt;
     private long configAt;
     private SequenceNumbers numbers = new SequenceNumbers();
-    private @Nullable View ends;
+    private @Nullable View epochEndView;
     /**
      * True if the base is at the position of its view. A member that begins with that view then begins at the base. In
      * a recovered epoch, no member does.
@@ -66,8 +66,8 @@ final class RaftLog {
     }
 
     /** The view that ends the epoch, if it is in the log, committed or not. */
-    Optional<View> ends() {
-        return Optional.ofNullable(ends);
+    Optional<View> epochEndView() {
+        return Optional.ofNullable(epochEndView);
     }
 
     LogBase base() {
@@ -200,7 +200,7 @@ final class RaftLog {
             configAt = last();
             bind(false);
         } else if (content instanceof EntryContent.EpochEnd end) {
-            ends = end.view();
+            epochEndView = end.view();
         }
         durable.appended(last(), entry);
         return entry;
@@ -211,7 +211,7 @@ final class RaftLog {
         boolean isChanging = viewAt > committed;
         committed = Math.max(committed, upTo);
         if (isChanging) {
-            lookBack();
+            rescan();
         }
     }
 
@@ -222,22 +222,22 @@ final class RaftLog {
 
     /** Removes all entries from a position on, since the log of another leader differs there. */
     void truncate(long from) {
-        boolean lookBack = viewAt >= from || configAt >= from;
+        boolean rescan = viewAt >= from || configAt >= from;
         while (last() >= from) {
             LogEntry entry = at(last());
             if (entry.content() instanceof EntryContent.BlockEntry blockEntry) {
                 numbers.set(blockEntry.block().origin(), blockEntry.number() - 1);
                 blockEntry.block().slab().release();
             } else if (entry.content() instanceof EntryContent.EpochEnd) {
-                ends = null;
+                epochEndView = null;
             }
             bytes -= entry.bytes();
             size--;
             ring[slot(size)] = null;
         }
         durable.truncated(from);
-        if (lookBack) {
-            lookBack();
+        if (rescan) {
+            rescan();
         }
     }
 
@@ -343,7 +343,7 @@ final class RaftLog {
         }
     }
 
-    private void lookBack() {
+    private void rescan() {
         view = base.view();
         viewAt = base.position();
         config = base.config();

@@ -95,10 +95,10 @@ final class RaftMachine {
             if (made.log.last() < head.get().delivered()) {
                 throw new MalformedException("the records end before the snapshot");
             }
-            made.delivery.stand(head.get().delivered(), head.get().nextIndex(), epochStart.view());
-            made.durable.goOn(made.term, made.log.last());
+            made.delivery.restore(head.get().delivered(), head.get().nextIndex(), epochStart.view());
+            made.durable.resume(made.term, made.log.last());
         }
-        made.term.reach(FIRST_RECOVERY_TERM);
+        made.term.advanceTo(FIRST_RECOVERY_TERM);
         return made;
     }
 
@@ -130,7 +130,7 @@ final class RaftMachine {
             open(delivery.view().oldest().id());
         }
         election.begin(nowNanos);
-        turn(nowNanos);
+        advance(nowNanos);
     }
 
     /**
@@ -194,7 +194,7 @@ final class RaftMachine {
 
     boolean read(long token, long nowNanos) {
         readDueNanos = Math.min(readDueNanos, nowNanos + context.settings().electionNanos());
-        return reads.ask(token);
+        return reads.request(token);
     }
 
     /** Stores a checkpoint. Returns false if this member does not know yet where its log begins. */
@@ -221,8 +221,8 @@ final class RaftMachine {
         durable.fails(why);
         Leader now = leader;
         if (!why.isEmpty() && now != null) {
-            now.best().ifPresent(successor -> context.sender().plain(successor.id(), MessageKind.TIMEOUT_NOW));
-            term.rest();
+            now.bestSuccessor().ifPresent(successor -> context.sender().plain(successor.id(), MessageKind.TIMEOUT_NOW));
+            term.stepDown();
         }
     }
 
@@ -242,27 +242,27 @@ final class RaftMachine {
     }
 
     /** Called after every input: runs until nothing more follows from it. */
-    void turn(long nowNanos) {
+    void advance(long nowNanos) {
         if (context.host().isOut()) {
             return;
         }
-        election.turn(nowNanos);
-        settleRole(nowNanos);
+        election.tick(nowNanos);
+        updateRole(nowNanos);
         Leader now = leader;
         if (now != null) {
-            now.turn(nowNanos);
-            settleRole(nowNanos);
+            now.tick(nowNanos);
+            updateRole(nowNanos);
         }
-        pendingBlocks.handUp(delivery);
+        pendingBlocks.deliverBestEffort(delivery);
         boolean more = true;
         while (more && !context.host().isOut()) {
             more = lead(nowNanos) | delivery.advance();
         }
         if (!context.host().isOut()) {
-            settleRole(nowNanos);
-            goIfAlone();
-            readAgain(nowNanos);
-            stall.look(follower.leaderIsStuck(), obstacle(), nowNanos);
+            updateRole(nowNanos);
+            leaveIfAlone();
+            retryReads(nowNanos);
+            stall.update(follower.leaderIsStuck(), obstacle(), nowNanos);
             compact();
         }
     }
@@ -291,9 +291,9 @@ final class RaftMachine {
         election.burstEnd();
         if (now != null) {
             reads.lead(now);
-            now.replicate(stall.isStill(), nowNanos);
+            now.replicate(stall.isStalled(), nowNanos);
         } else if (heard != null) {
-            if (follower.isInStep()) {
+            if (follower.matchesLeader()) {
                 pendingBlocks.sendTo(heard);
                 reads.sendTo(heard);
             }
@@ -362,7 +362,7 @@ final class RaftMachine {
             return false;
         }
         if (!context.resumed()) {
-            how.handOver(leaving && pendingBlocks.isAllInLog(), nowNanos);
+            how.transferLeadership(leaving && pendingBlocks.isAllInLog(), nowNanos);
         }
         return context.resumed()
                 ? now.commit() | recovery.step(now, nowNanos)
@@ -370,14 +370,14 @@ final class RaftMachine {
     }
 
     /** Starts or ends the leadership of this member, and forgets what was known about an earlier leader's log. */
-    private void settleRole(long nowNanos) {
+    private void updateRole(long nowNanos) {
         Leader now = leader;
         if (now != null && (!term.isLeading() || now.term() != term.number())) {
             leader = null;
             changes = null;
             reads.forgetOthers();
             follower.forget();
-            election.soon(nowNanos);
+            election.shortenTimeout(nowNanos);
         }
         if (leader == null && term.isLeading()) {
             Leader made = new Leader(context, pendingBlocks, delivery, timer, nowNanos);
@@ -392,7 +392,7 @@ final class RaftMachine {
         return now == null ? "" : now.obstacle();
     }
 
-    private void goIfAlone() {
+    private void leaveIfAlone() {
         if (leaving && (delivery.view().size() == 1 && log.view().size() == 1 || isOnlyFixedVoter())) {
             context.host()
                     .excluded(delivery.isWitness() ? CommitDelivery.LEFT_OUT : "this member left as the last member");
@@ -417,7 +417,7 @@ final class RaftMachine {
                 && leader == null
                 && term.hasLeader()
                 && durable.isTermStable()
-                && follower.isInStep()
+                && follower.matchesLeader()
                 && pendingBlocks.isAllInLog();
     }
 
@@ -428,7 +428,7 @@ final class RaftMachine {
         }
     }
 
-    private void readAgain(long nowNanos) {
+    private void retryReads(long nowNanos) {
         if (nowNanos >= readDueNanos) {
             reads.retransmit();
             readDueNanos = reads.isEmpty()

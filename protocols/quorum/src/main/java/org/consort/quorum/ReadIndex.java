@@ -15,12 +15,12 @@ final class ReadIndex {
     private static final int LIMIT = 1 << 12;
 
     /** A read of this member. */
-    private static final class Asked {
+    private static final class ReadRequest {
         final long token;
         long position = -1;
         boolean sent;
 
-        Asked(long token) {
+        ReadRequest(long token) {
             this.token = token;
         }
     }
@@ -30,7 +30,7 @@ final class ReadIndex {
 
     private final RaftContext context;
     private final CommitDelivery delivery;
-    private final List<Asked> own = new ArrayList<>();
+    private final List<ReadRequest> own = new ArrayList<>();
     private final List<Open> open = new ArrayList<>();
 
     ReadIndex(RaftContext context, CommitDelivery delivery) {
@@ -39,8 +39,8 @@ final class ReadIndex {
     }
 
     /** This member wants to read. Returns false if too many reads are waiting. */
-    boolean ask(long token) {
-        return own.size() < LIMIT && own.add(new Asked(token));
+    boolean request(long token) {
+        return own.size() < LIMIT && own.add(new ReadRequest(token));
     }
 
     /** True if no read of this member is waiting. */
@@ -50,7 +50,7 @@ final class ReadIndex {
 
     /** Requests may be lost, so they are sent again. */
     void retransmit() {
-        for (Asked asked : own) {
+        for (ReadRequest asked : own) {
             asked.sent = false;
         }
     }
@@ -62,15 +62,15 @@ final class ReadIndex {
     }
 
     /** A member wants to know the commit position. A new leader answers when its first entry is committed. */
-    void asked(MemberId from, long token, Leader leader) {
+    void onRequest(MemberId from, long token, Leader leader) {
         if (open.size() < LIMIT) {
-            open.add(new Open(from, token, leader.readable(), leader.askRound()));
+            open.add(new Open(from, token, leader.readable(), leader.startHeartbeatRound()));
         }
     }
 
     /** The leader's answer. */
-    void answered(long token, long position) {
-        for (Asked asked : own) {
+    void onResponse(long token, long position) {
+        for (ReadRequest asked : own) {
             if (asked.token == token && asked.position < 0) {
                 asked.position = position;
             }
@@ -79,7 +79,7 @@ final class ReadIndex {
 
     /** At a follower: sends the requests that were not sent yet. */
     void sendTo(MemberId leader) {
-        for (Asked asked : own) {
+        for (ReadRequest asked : own) {
             if (!asked.sent && asked.position < 0) {
                 asked.sent = context.sender().read(leader, asked.token);
             }
@@ -88,10 +88,10 @@ final class ReadIndex {
 
     /** At the leader: handles its own reads, and answers the confirmed ones. */
     void lead(Leader leader) {
-        for (Asked asked : own) {
+        for (ReadRequest asked : own) {
             if (!asked.sent && asked.position < 0 && leader.isEstablished()) {
                 asked.sent = true;
-                asked(context.self(), asked.token, leader);
+                onRequest(context.self(), asked.token, leader);
             }
         }
         for (Iterator<Open> each = open.iterator(); each.hasNext(); ) {
@@ -101,7 +101,7 @@ final class ReadIndex {
             }
             each.remove();
             if (next.from().equals(context.self())) {
-                answered(next.token(), next.position());
+                onResponse(next.token(), next.position());
             } else {
                 context.sender().readable(next.from(), next.token(), next.position());
             }
@@ -110,8 +110,8 @@ final class ReadIndex {
 
     /** Reports the reads that can be done now. */
     void advance() {
-        for (Iterator<Asked> each = own.iterator(); each.hasNext(); ) {
-            Asked asked = each.next();
+        for (Iterator<ReadRequest> each = own.iterator(); each.hasNext(); ) {
+            ReadRequest asked = each.next();
             if (asked.position >= 0 && asked.position <= delivery.delivered() && !delivery.isWitness()) {
                 each.remove();
                 context.host().readable(asked.token, delivery.lastIndex());

@@ -69,7 +69,7 @@ final class RecoveredState {
         in.check(position == log.last() + 1, "a gap in the entries");
         log.append(of, AppendEntries.at(EntryCodec.read(kind, in, like), log.nextIndex()));
         if (of > term.number()) {
-            term.recall(of, Optional.empty());
+            term.restore(of, Optional.empty());
         }
     }
 

@@ -27,7 +27,7 @@ final class StallReport implements VotePredicate {
     }
 
     /** True if the group is stalled. */
-    boolean isStill() {
+    boolean isStalled() {
         return !why.isEmpty();
     }
 
@@ -37,7 +37,7 @@ final class StallReport implements VotePredicate {
      * @param leaderIsStuck whether another member, as the leader, has said that it can't commit
      * @param obstacle what prevents a change that this leader has to make
      */
-    void look(boolean leaderIsStuck, String obstacle, long nowNanos) {
+    void update(boolean leaderIsStuck, String obstacle, long nowNanos) {
         if (context.term().hasLeader()) {
             leaderlessNanos = nowNanos;
         }

@@ -66,13 +66,13 @@ final class TermState {
     }
 
     /** Restores the term and vote of an earlier process. */
-    void recall(long then, Optional<MemberId> voted) {
+    void restore(long then, Optional<MemberId> voted) {
         number = Math.max(number, then);
         vote = voted.orElse(null);
     }
 
     /** Another member is in this term. If it is a later one, becomes a follower in it and returns true. */
-    boolean reach(long other) {
+    boolean advanceTo(long other) {
         if (other <= number) {
             return false;
         }
@@ -102,25 +102,25 @@ final class TermState {
         role = role == Role.PRE_CANDIDATE ? Role.FOLLOWER : role;
     }
 
-    void preVote() {
+    void becomePreCandidate() {
         role = Role.PRE_CANDIDATE;
         leader = null;
     }
 
-    void stand(MemberId self) {
+    void becomeCandidate(MemberId self) {
         number++;
         vote = self;
         leader = null;
         role = Role.CANDIDATE;
     }
 
-    void lead(MemberId self) {
+    void becomeLeader(MemberId self) {
         role = Role.LEADER;
         leader = self;
     }
 
     /** Becomes a follower without a leader. */
-    void rest() {
+    void stepDown() {
         role = Role.FOLLOWER;
         leader = null;
     }

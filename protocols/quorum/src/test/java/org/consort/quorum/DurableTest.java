@@ -175,7 +175,7 @@ class DurableTest {
                 .putLong(0)
                 .putLong(0)
                 .putInt(1);
-        return append.putByte(MessageKind.ENTRY_NOTHING).putLong(term);
+        return append.putByte(MessageKind.ENTRY_NO_OP).putLong(term);
     }
 
     @Test

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 final class BacklogLimit {
 
     /** A member that has confirmed nothing for this long is not catching up. A full backlog also stops the ring for this long. */
-    private static final long PATIENCE_NANOS = 160_000_000L;
+    private static final long PROGRESS_TIMEOUT_NANOS = 160_000_000L;
 
     private final LongSupplier limit;
     private final int windowBytes;
@@ -48,7 +48,7 @@ final class BacklogLimit {
         if (hasShrunk || !isCatchingUp && bytes < limitBytes) {
             progressNanos = nowNanos;
         }
-        boolean isStuck = nowNanos - progressNanos >= PATIENCE_NANOS;
+        boolean isStuck = nowNanos - progressNanos >= PROGRESS_TIMEOUT_NANOS;
         hasShrunk = false;
         isCatchingUp &= !isStuck;
         isExhausted = isStuck && bytes >= limitBytes;

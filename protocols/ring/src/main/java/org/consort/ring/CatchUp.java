@@ -9,7 +9,7 @@ import org.consort.spi.protocol.ProtocolContext;
  */
 final class CatchUp {
 
-    private static final long LONGEST_WAIT_NANOS = 2_000_000_000L;
+    private static final long MAX_WAIT_NANOS = 2_000_000_000L;
 
     /** A member that gets no answer for this long reports it. */
     private static final long REPORT_NANOS = 3_000_000_000L;
@@ -20,11 +20,11 @@ final class CatchUp {
     private final ResponseMonitor monitor;
     private final ProtocolContext context;
     private int donor;
-    private boolean isAsking;
-    private long askedNanos;
+    private boolean isRequestPending;
+    private long requestedNanos;
 
     /** On a slow link, a full frame takes much longer than a probe. */
-    private long patienceNanos;
+    private long timeoutNanos;
 
     /** How long the last answer took. The donor's probes queue behind an answer, so the donor may seem silent for that long. */
     private long answerNanos;
@@ -42,36 +42,36 @@ final class CatchUp {
 
     /** Called in each period of the monitor. Asks the next member, unless an answer is still expected. */
     void tick(long nowNanos) {
-        if (isAsking) {
-            long waitNanos = Math.max(patienceNanos, monitor.timeoutNanos(donor));
+        if (isRequestPending) {
+            long waitNanos = Math.max(timeoutNanos, monitor.timeoutNanos(donor));
             boolean isSilent = monitor.contact(ring.self(), donor) == Contact.SILENT;
-            if (nowNanos - askedNanos < (isSilent ? Math.min(2 * answerNanos, waitNanos) : waitNanos)) {
+            if (nowNanos - requestedNanos < (isSilent ? Math.min(2 * answerNanos, waitNanos) : waitNanos)) {
                 return;
             }
-            if (nowNanos - askedNanos >= waitNanos) {
-                patienceNanos = Math.min(2 * waitNanos, LONGEST_WAIT_NANOS);
+            if (nowNanos - requestedNanos >= waitNanos) {
+                timeoutNanos = Math.min(2 * waitNanos, MAX_WAIT_NANOS);
                 unanswered(waitNanos);
             }
         }
-        isAsking = false;
-        for (int step = 1; step <= ring.size() && !isAsking; step++) {
+        isRequestPending = false;
+        for (int step = 1; step <= ring.size() && !isRequestPending; step++) {
             int rank = (donor + step) % ring.size();
             if (rank != ring.self() && !monitor.isLate(rank)) {
                 donor = rank;
-                ask(nowNanos);
+                sendRequest(nowNanos);
             }
         }
     }
 
     /** An answer has arrived. It is a copy of an earlier one if it neither has news nor comes from the current donor. */
-    void answered(int from, boolean hasNews, long nowNanos) {
+    void onResponse(int from, boolean hasNews, long nowNanos) {
         if (!hasNews) {
-            isAsking &= from != donor;
+            isRequestPending &= from != donor;
         } else {
-            answerNanos = nowNanos - askedNanos;
-            patienceNanos = Math.min(Math.max(patienceNanos / 2, 2 * answerNanos), LONGEST_WAIT_NANOS);
+            answerNanos = nowNanos - requestedNanos;
+            timeoutNanos = Math.min(Math.max(timeoutNanos / 2, 2 * answerNanos), MAX_WAIT_NANOS);
             donor = from;
-            ask(nowNanos);
+            sendRequest(nowNanos);
         }
         if (unansweredNanos > REPORT_NANOS && !acceptor.isFrozen()) {
             context.stalled("");
@@ -88,9 +88,9 @@ final class CatchUp {
         }
     }
 
-    private void ask(long nowNanos) {
-        isAsking = true;
-        askedNanos = nowNanos;
+    private void sendRequest(long nowNanos) {
+        isRequestPending = true;
+        requestedNanos = nowNanos;
         context.send(
                 ring.id(donor),
                 ring.id()

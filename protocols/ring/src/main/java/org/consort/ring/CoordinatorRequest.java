@@ -41,7 +41,7 @@ record CoordinatorRequest(
         return new CoordinatorRequest(crashed, leaving, complaints, joiners);
     }
 
-    void tell(MemberStatus status, View view, long nowNanos) {
+    void applyTo(MemberStatus status, View view, long nowNanos) {
         for (MemberId id : crashed) {
             status.crashed(id);
         }

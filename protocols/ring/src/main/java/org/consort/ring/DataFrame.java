@@ -30,8 +30,8 @@ final class DataFrame {
     private final ViewLog log;
     private final RingTopology ring;
 
-    private interface Taker {
-        void take(int origin, Block block);
+    private interface BlockConsumer {
+        void accept(int origin, Block block);
     }
 
     DataFrame(ViewLog log) {
@@ -53,24 +53,24 @@ final class DataFrame {
      *
      * @return false if something before it was lost: the sender has to start again from what this member holds
      */
-    boolean take(ByteReader body) {
-        return take(body, log::take);
+    boolean apply(ByteReader body) {
+        return apply(body, log::take);
     }
 
     /** Applies blocks that another member has delivered. Even those of level {@code BEST_EFFORT} are delivered in their order. */
-    void takeBacklog(ByteReader body) {
+    void applyBacklog(ByteReader body) {
         ByteReader in = body.copy();
         in.skip(2 * Long.BYTES);
         in.check(in.getCounter() <= log.numbers().known() + 1, "blocks that were not requested");
-        take(body, log::append);
+        apply(body, log::append);
     }
 
-    private boolean take(ByteReader body, Taker taker) {
+    private boolean apply(ByteReader body, BlockConsumer taker) {
         check(body.copy());
         ByteReader in = body.copy();
         long stable = in.getLong();
         long everywhere = in.getLong();
-        boolean whole = takeRanges(in) & takeBlocks(in, taker);
+        boolean whole = applyRanges(in) & applyBlocks(in, taker);
         log.advance(stable, everywhere);
         return whole;
     }
@@ -79,11 +79,11 @@ final class DataFrame {
      * Adds blocks that this member has fetched, no matter which member sends them. They are delivered when it is
      * decided that they belong to this view.
      */
-    void takeFill(ByteReader body) {
+    void applyFill(ByteReader body) {
         ByteReader checked = body.copy();
         checkBlocks(checked);
         checked.atEnd();
-        takeBlocks(body, log::append);
+        applyBlocks(body, log::append);
     }
 
     private void check(ByteReader in) {
@@ -120,7 +120,7 @@ final class DataFrame {
         }
     }
 
-    private boolean takeRanges(ByteReader in) {
+    private boolean applyRanges(ByteReader in) {
         BlockOrder numbers = log.numbers();
         long number = in.getLong();
         int runs = in.getInt();
@@ -137,7 +137,7 @@ final class DataFrame {
         return whole;
     }
 
-    private boolean takeBlocks(ByteReader in, Taker taker) {
+    private boolean applyBlocks(ByteReader in, BlockConsumer taker) {
         boolean whole = true;
         int blocks = in.getInt();
         for (int i = 0; i < blocks; i++) {
@@ -149,7 +149,7 @@ final class DataFrame {
             int at = in.skip(bytes);
             long next = log.origin(origin).held() + 1;
             if (seq == next) {
-                taker.take(origin, new Block(ring.ordinal(origin), level, entries, in.slab(), at, bytes));
+                taker.accept(origin, new Block(ring.ordinal(origin), level, entries, in.slab(), at, bytes));
             }
             whole &= seq <= next;
         }

@@ -12,7 +12,7 @@ import org.consort.MemberId;
  */
 final class LeavingMember {
 
-    private static final long SAY_AGAIN_NANOS = 50_000_000L;
+    private static final long RETRANSMIT_NANOS = 50_000_000L;
 
     /** How long to notify a suspected member: it may have accepted this very proposal, and be waiting for the decision. */
     private static final long SUSPECT_TIMEOUT_NANOS = 500_000_000L;
@@ -20,40 +20,40 @@ final class LeavingMember {
     private final RingView last;
     private final ViewProposal settled;
     private final MemberStatus status;
-    private final Set<MemberId> unsure = new LinkedHashSet<>();
+    private final Set<MemberId> unacknowledged = new LinkedHashSet<>();
     private final long beganNanos;
-    private long sayDueNanos;
+    private long retransmitDueNanos;
 
     LeavingMember(RingView last, ViewProposal settled, MemberStatus status, long nowNanos) {
         this.last = last;
         this.settled = settled;
         this.status = status;
         this.beganNanos = nowNanos;
-        this.sayDueNanos = nowNanos;
+        this.retransmitDueNanos = nowNanos;
         for (Member member : settled.members()) {
             if (last.view().contains(member.id())) {
-                unsure.add(member.id());
+                unacknowledged.add(member.id());
             }
         }
     }
 
     /** The sender of a frame knows how this view ended: the frame is an answer about that, or belongs to a later view. */
-    void heardFrom(MemberId member) {
-        unsure.remove(member);
+    void acknowledgedBy(MemberId member) {
+        unacknowledged.remove(member);
     }
 
     /** Tells the others how the view ended, and asks whether they know it. Returns true if nobody is left to tell. */
     boolean isOver(long nowNanos) {
         boolean waitForAll = nowNanos - beganNanos < SUSPECT_TIMEOUT_NANOS;
-        unsure.removeIf(member -> status.isCrashed(member) || !waitForAll && status.isGone(member));
-        if (!unsure.isEmpty() && nowNanos >= sayDueNanos) {
-            sayDueNanos = nowNanos + SAY_AGAIN_NANOS;
-            unsure.forEach(member -> last.sender().sendDecision(member, settled));
+        unacknowledged.removeIf(member -> status.isCrashed(member) || !waitForAll && status.isGone(member));
+        if (!unacknowledged.isEmpty() && nowNanos >= retransmitDueNanos) {
+            retransmitDueNanos = nowNanos + RETRANSMIT_NANOS;
+            unacknowledged.forEach(member -> last.sender().sendDecision(member, settled));
         }
-        return unsure.isEmpty();
+        return unacknowledged.isEmpty();
     }
 
     long nextDeadlineNanos() {
-        return sayDueNanos;
+        return retransmitDueNanos;
     }
 }

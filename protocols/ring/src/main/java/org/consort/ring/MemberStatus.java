@@ -23,10 +23,10 @@ final class MemberStatus {
     static final long TIMEOUT_NANOS = 1_500_000_000L;
 
     /** A complaint that is not repeated within this time is dropped. */
-    private static final long FRESH_NANOS = 600_000_000L;
+    private static final long COMPLAINT_TTL_NANOS = 600_000_000L;
 
     /** A request to join that is not repeated within this time is dropped. */
-    private static final long ASKED_NANOS = 2_000_000_000L;
+    private static final long JOIN_REQUEST_TTL_NANOS = 2_000_000_000L;
 
     /** When a partition heals, links come back one after the other, within this time. */
     private static final long RETURN_NANOS = 2_000_000_000L;
@@ -44,17 +44,17 @@ final class MemberStatus {
     private long returnUntilNanos = Long.MIN_VALUE;
 
     /** One member that does not hear another. */
-    record Pair(MemberId deaf, MemberId unheard) {
+    record Pair(MemberId reporter, MemberId target) {
         boolean isOf(View view) {
-            return view.contains(deaf) && view.contains(unheard);
+            return view.contains(reporter) && view.contains(target);
         }
     }
 
-    private record Joiner(Member member, long askedNanos) {}
+    private record Joiner(Member member, long requestedNanos) {}
 
     private record Complaint(long sinceNanos, long lastNanos) {
         boolean isFresh(long nowNanos) {
-            return nowNanos - lastNanos < FRESH_NANOS;
+            return nowNanos - lastNanos < COMPLAINT_TTL_NANOS;
         }
 
         /** Whether it has lasted for so long that one of the two members is excluded. */
@@ -186,7 +186,7 @@ final class MemberStatus {
     }
 
     /** Gone, or left out because two members have not heard each other for too long. */
-    boolean mustGo(View view, MemberId id, long nowNanos) {
+    boolean mustBeExcluded(View view, MemberId id, long nowNanos) {
         return isGone(id)
                 || !complaints.isEmpty() && unconnected(view, nowNanos).get(view.rankOf(id));
     }
@@ -198,9 +198,9 @@ final class MemberStatus {
             Pair pair = entry.getKey();
             if (entry.getValue().isDue(nowNanos)
                     && pair.isOf(view)
-                    && !isGone(pair.deaf())
-                    && !isGone(pair.unheard())) {
-                broken.add(new BrokenLinks.Pair(view.rankOf(pair.deaf()), view.rankOf(pair.unheard())));
+                    && !isGone(pair.reporter())
+                    && !isGone(pair.target())) {
+                broken.add(new BrokenLinks.Pair(view.rankOf(pair.reporter()), view.rankOf(pair.target())));
             }
         }
         return broken.isEmpty() ? new BitSet() : BrokenLinks.without(broken);
@@ -212,7 +212,7 @@ final class MemberStatus {
         for (Joiner joiner : joiners.values()) {
             Member member = joiner.member();
             Optional<Member> namesake = view.member(member.name());
-            if (nowNanos - joiner.askedNanos < ASKED_NANOS
+            if (nowNanos - joiner.requestedNanos < JOIN_REQUEST_TTL_NANOS
                     && !isGone(member.id())
                     && (namesake.isEmpty() || isGone(namesake.get().id()))) {
                 waiting.add(member);
@@ -240,8 +240,8 @@ final class MemberStatus {
             if (entry.getValue().isFresh(nowNanos)
                     && !entry.getValue().isDue(nowNanos)
                     && pair.isOf(view)
-                    && ranks.get(view.rankOf(pair.deaf()))
-                    && ranks.get(view.rankOf(pair.unheard()))) {
+                    && ranks.get(view.rankOf(pair.reporter()))
+                    && ranks.get(view.rankOf(pair.target()))) {
                 return true;
             }
         }
@@ -253,7 +253,7 @@ final class MemberStatus {
         for (Map.Entry<Pair, Complaint> entry : complaints.entrySet()) {
             Pair pair = entry.getKey();
             if (entry.getValue().isFresh(nowNanos)
-                    && (pair.deaf().equals(id) || pair.unheard().equals(id))) {
+                    && (pair.reporter().equals(id) || pair.target().equals(id))) {
                 return true;
             }
         }
@@ -266,7 +266,7 @@ final class MemberStatus {
         for (Map.Entry<Pair, Complaint> entry : complaints.entrySet()) {
             Pair pair = entry.getKey();
             if (entry.getValue().isDue(nowNanos) && pair.isOf(view)) {
-                pairs.add(pair.deaf().name() + " cannot hear " + pair.unheard().name());
+                pairs.add(pair.reporter().name() + " cannot hear " + pair.target().name());
             }
         }
         return String.join(", ", pairs);
@@ -314,7 +314,7 @@ final class MemberStatus {
 
     private boolean isConcerned(View view, boolean isComplete, long nowNanos) {
         for (Member member : view.members()) {
-            if (isComplete && isLeaving(member.id()) || mustGo(view, member.id(), nowNanos)) {
+            if (isComplete && isLeaving(member.id()) || mustBeExcluded(view, member.id(), nowNanos)) {
                 return true;
             }
         }

@@ -56,7 +56,7 @@ final class OverdueMembers {
     }
 
     /** A frame of this ring or an earlier one has arrived. This also counts before a bypass: the member may be bypassed in the next ring. */
-    void heard(int rank) {
+    void onFrame(int rank) {
         unseen.clear(rank);
     }
 
@@ -87,11 +87,11 @@ final class OverdueMembers {
             }
         }
         if (canExclude && limit.isExhausted()) {
-            complainOfLaggards();
+            reportLaggingMembers();
         }
     }
 
-    private void complainOfLaggards() {
+    private void reportLaggingMembers() {
         for (int rank = 0; rank < ring.size(); rank++) {
             boolean lags = inEarlierRing.get(rank) || 2 * backlog.lagBytes(rank) >= limit.bytes();
             if (ring.isBypassed(rank) && lags) {

@@ -19,7 +19,7 @@ final class PastRings {
     /** A ring has ended, and the next one begins. */
     void add(RingView ended, RingTopology next) {
         if (next.hasBypassed()) {
-            ended.keepForLong();
+            ended.retainForBypassed();
         } else {
             // Every member of the next ring has answered a flush of this one.
             clear();

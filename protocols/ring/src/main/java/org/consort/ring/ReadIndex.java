@@ -22,17 +22,17 @@ final class ReadIndex {
     /** Maximum number of concurrent reads; more are refused. */
     static final int LIMIT = 1 << 12;
 
-    private static final long SAY_AGAIN_NANOS = 50_000_000L;
+    private static final long RETRANSMIT_NANOS = 50_000_000L;
 
     /** A question to the other members. */
-    private static final class Question {
+    private static final class Query {
         final long round;
         final List<Long> tokens;
         final BitSet running = new BitSet();
         long number;
         long dueNanos;
 
-        Question(long round, List<Long> tokens, long number) {
+        Query(long round, List<Long> tokens, long number) {
             this.round = round;
             this.tokens = tokens;
             this.number = number;
@@ -43,8 +43,8 @@ final class ReadIndex {
 
     private final ProtocolContext context;
     private final Deque<Long> waiting = new ArrayDeque<>();
-    private final Deque<Question> answered = new ArrayDeque<>();
-    private @Nullable Question open;
+    private final Deque<Query> answered = new ArrayDeque<>();
+    private @Nullable Query open;
     private long rounds;
     private int tokens;
 
@@ -53,7 +53,7 @@ final class ReadIndex {
     }
 
     /** This member wants to read. Returns false if too many reads are waiting. */
-    boolean ask(long token) {
+    boolean request(long token) {
         if (tokens == LIMIT) {
             return false;
         }
@@ -63,15 +63,15 @@ final class ReadIndex {
     }
 
     /** True while answers of others are missing. */
-    boolean isAsking() {
+    boolean hasPendingQuery() {
         return open != null;
     }
 
     /** A new ring begins. Answers from the last one say nothing about it, so its reads are asked again. */
     void enter() {
         List<Long> all = new ArrayList<>();
-        answered.forEach(question -> all.addAll(question.tokens));
-        Question asked = open;
+        answered.forEach(query -> all.addAll(query.tokens));
+        Query asked = open;
         if (asked != null) {
             all.addAll(asked.tokens);
         }
@@ -85,23 +85,23 @@ final class ReadIndex {
     /** Asks for all waiting reads, unless this member itself is frozen. Then reports the reads that can be done. */
     void burstEnd(RingView ring, long nowNanos) {
         if (open == null && !waiting.isEmpty() && !ring.acceptor().isFrozen()) {
-            Question question = begin(ring);
-            open = question;
-            closeIfAnswered(ring, question);
+            Query query = begin(ring);
+            open = query;
+            closeIfAnswered(ring, query);
         }
-        Question question = open;
-        if (question != null && nowNanos >= question.dueNanos) {
-            question.dueNanos = nowNanos + SAY_AGAIN_NANOS;
-            say(ring, question);
+        Query query = open;
+        if (query != null && nowNanos >= query.dueNanos) {
+            query.dueNanos = nowNanos + RETRANSMIT_NANOS;
+            sendQuery(ring, query);
         }
-        tell(ring.log());
+        completeReads(ring.log());
     }
 
     /** A link has gone down or come up. What was sent over it may be lost, so the question is repeated. */
     void retransmit() {
-        Question question = open;
-        if (question != null) {
-            question.dueNanos = Long.MIN_VALUE;
+        Query query = open;
+        if (query != null) {
+            query.dueNanos = Long.MIN_VALUE;
         }
     }
 
@@ -109,7 +109,7 @@ final class ReadIndex {
      * Another member asks. If this one has stopped the view, it does not answer: the other member will learn how the
      * view ends.
      */
-    void asked(RingView ring, ReceivedFrame frame) {
+    void onQuery(RingView ring, ReceivedFrame frame) {
         long round = frame.in().getCounter();
         frame.in().atEnd();
         if (!ring.acceptor().isFrozen()) {
@@ -122,44 +122,44 @@ final class ReadIndex {
         long round = frame.in().getCounter();
         long covered = frame.in().getCounter();
         frame.in().atEnd();
-        Question question = open;
-        if (question == null || question.round != round) {
+        Query query = open;
+        if (query == null || query.round != round) {
             return;
         }
-        question.running.set(frame.from());
-        if (question.number == UNKNOWN && ring.topology().coversStable(frame.from())) {
-            question.number = covered;
+        query.running.set(frame.from());
+        if (query.number == UNKNOWN && ring.topology().coversStable(frame.from())) {
+            query.number = covered;
         }
-        closeIfAnswered(ring, question);
+        closeIfAnswered(ring, query);
     }
 
-    private Question begin(RingView ring) {
+    private Query begin(RingView ring) {
         RingTopology topology = ring.topology();
         boolean covers = topology.coversStable(topology.self());
-        Question question =
-                new Question(++rounds, List.copyOf(waiting), covers ? ring.log().covered() : UNKNOWN);
-        question.running.set(topology.self());
-        question.dueNanos = Long.MIN_VALUE;
+        Query query =
+                new Query(++rounds, List.copyOf(waiting), covers ? ring.log().covered() : UNKNOWN);
+        query.running.set(topology.self());
+        query.dueNanos = Long.MIN_VALUE;
         waiting.clear();
-        return question;
+        return query;
     }
 
-    private void closeIfAnswered(RingView ring, Question question) {
-        if (question.number != UNKNOWN && Quorum.blocks(ring.view(), question.running)) {
-            answered.add(question);
+    private void closeIfAnswered(RingView ring, Query query) {
+        if (query.number != UNKNOWN && Quorum.blocks(ring.view(), query.running)) {
+            answered.add(query);
             open = null;
         }
     }
 
-    private void say(RingView ring, Question question) {
+    private void sendQuery(RingView ring, Query query) {
         for (int rank = 0; rank < ring.topology().size(); rank++) {
-            if (!question.running.get(rank)) {
-                ring.sender().read(rank, question.round);
+            if (!query.running.get(rank)) {
+                ring.sender().read(rank, query.round);
             }
         }
     }
 
-    private void tell(ViewLog log) {
+    private void completeReads(ViewLog log) {
         while (!answered.isEmpty() && answered.peek().number <= log.delivered()) {
             for (long token : answered.remove().tokens) {
                 tokens--;

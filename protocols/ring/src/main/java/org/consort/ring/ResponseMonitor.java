@@ -22,7 +22,7 @@ final class ResponseMonitor {
     private static final int ASKED_PERIODS = 3;
 
     /** The shortest timeout. */
-    private static final int LEAST_PERIODS = 6;
+    private static final int MIN_PERIODS = 6;
 
     private static final Contact[] NOT_REPORTED = {};
 
@@ -67,7 +67,7 @@ final class ResponseMonitor {
     }
 
     /** Any frame of this ring has arrived. */
-    void heard(int rank) {
+    void onFrame(int rank) {
         missed[rank] = 0;
     }
 
@@ -133,7 +133,7 @@ final class ResponseMonitor {
 
     /** How long a member may take to answer. */
     long timeoutNanos(int rank) {
-        return Math.max(context.responseTimeoutNanos(ring.id(rank)), LEAST_PERIODS * periodNanos);
+        return Math.max(context.responseTimeoutNanos(ring.id(rank)), MIN_PERIODS * periodNanos);
     }
 
     private void countSilence() {

@@ -24,7 +24,7 @@ public final class RingFactory implements ProtocolFactory {
      * Classes that a member may first need when another has died. Loading and verifying them only then would delay the
      * survivors.
      */
-    private static final List<Class<?>> FOR_A_DEATH = List.of(
+    private static final List<Class<?>> PRELOADED_CLASSES = List.of(
             ViewChangeCoordinator.class,
             CoordinatorRequest.class,
             FlushReport.class,
@@ -35,7 +35,7 @@ public final class RingFactory implements ProtocolFactory {
 
     /** Called by the container or the service loader. */
     public RingFactory() {
-        for (Class<?> each : FOR_A_DEATH) {
+        for (Class<?> each : PRELOADED_CLASSES) {
             try {
                 MethodHandles.lookup().ensureInitialized(each);
             } catch (IllegalAccessException e) {

@@ -86,11 +86,11 @@ final class RingProtocol implements Protocol {
             if (kind == MessageKind.INSTALL
                     || kind == MessageKind.OUTDATED
                     || of.view() > now.view().number()) {
-                leaving.heardFrom(from);
+                leaving.acknowledgedBy(from);
             } else if (isCurrent && now.view().contains(from)) {
                 now.answerStraggler(from, kind, in);
             }
-            turn(nowNanos);
+            advance(nowNanos);
         } else if (isCurrent) {
             int rank = now.view().rankOf(from);
             if (rank >= 0 && rank != now.topology().self()) {
@@ -98,10 +98,10 @@ final class RingProtocol implements Protocol {
                 if (kind == MessageKind.PROBE) {
                     past.passed(from);
                 }
-                turn(nowNanos);
+                advance(nowNanos);
             }
         } else if (past.answer(of, from, kind, in)) {
-            now.heardFromStraggler(from);
+            now.onStragglerFrame(from);
         } else {
             ofAnotherView(from, kind, of, nowNanos);
         }
@@ -111,7 +111,7 @@ final class RingProtocol implements Protocol {
     public void linkUp(MemberId peer, long nowNanos) {
         if (!context.isOut()) {
             current().linkUp(peer, nowNanos);
-            turn(nowNanos);
+            advance(nowNanos);
         }
     }
 
@@ -125,26 +125,26 @@ final class RingProtocol implements Protocol {
     @Override
     public void suspect(MemberId peer, boolean suspected, long nowNanos) {
         status.suspect(peer, suspected);
-        turn(nowNanos);
+        advance(nowNanos);
     }
 
     @Override
     public void crashed(MemberId peer, long nowNanos) {
         status.crashed(peer);
-        turn(nowNanos);
+        advance(nowNanos);
     }
 
     @Override
     public void diedInContact(MemberId peer, long nowNanos) {
         status.diedInContact(peer);
-        turn(nowNanos);
+        advance(nowNanos);
     }
 
     @Override
     public void admit(Member joiner, long nowNanos) {
         status.joins(joiner, nowNanos);
         status.dropKnown(current().view());
-        turn(nowNanos);
+        advance(nowNanos);
     }
 
     @Override
@@ -153,7 +153,7 @@ final class RingProtocol implements Protocol {
         if (isRunning() && leaving == null && current().view().size() == 1) {
             leaveAsLast();
         } else {
-            turn(nowNanos);
+            advance(nowNanos);
         }
     }
 
@@ -168,12 +168,12 @@ final class RingProtocol implements Protocol {
 
     @Override
     public boolean readIndex(long token, long nowNanos) {
-        return isRunning() && leaving == null && !context.isShut() && reads.ask(token);
+        return isRunning() && leaving == null && !context.isShut() && reads.request(token);
     }
 
     @Override
     public void deadline(long nowNanos) {
-        turn(nowNanos);
+        advance(nowNanos);
     }
 
     @Override
@@ -187,7 +187,7 @@ final class RingProtocol implements Protocol {
     @Override
     public void burstEnd(long nowNanos) {
         if (!context.isOut()) {
-            turn(nowNanos);
+            advance(nowNanos);
         }
         if (isRunning() && leaving == null) {
             current().burstEnd(nowNanos);
@@ -232,7 +232,7 @@ final class RingProtocol implements Protocol {
     }
 
     /** Called after every event: continues a view change, and enters the next view when it is decided. */
-    private void turn(long nowNanos) {
+    private void advance(long nowNanos) {
         while (isRunning()) {
             RingView now = current();
             if (leaving != null) {
@@ -251,7 +251,7 @@ final class RingProtocol implements Protocol {
                 return;
             }
             if (now.settled().isEmpty()) {
-                if (!past.isEmpty() && now.everybodyEntered()) {
+                if (!past.isEmpty() && now.allEntered()) {
                     past.clear();
                 }
                 return;

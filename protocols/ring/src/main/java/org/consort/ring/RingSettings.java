@@ -16,10 +16,10 @@ record RingSettings(int resilience, int windowBytes, long backlogBytes) {
 
     static final int ALL = RingTopology.MEMBER_LIMIT;
     private static final int DEFAULT_WINDOW_BYTES = 1 << 20;
-    private static final int LEAST_WINDOW_BYTES = 1 << 12;
-    private static final int MOST_WINDOW_BYTES = 1 << 26;
+    private static final int MIN_WINDOW_BYTES = 1 << 12;
+    private static final int MAX_WINDOW_BYTES = 1 << 26;
     private static final long DEFAULT_BACKLOG_BYTES = 1L << 26;
-    private static final long MOST_BACKLOG_BYTES = 1L << 32;
+    private static final long MAX_BACKLOG_BYTES = 1L << 32;
 
     private static final long FROM_BUDGET = -1;
 
@@ -27,8 +27,8 @@ record RingSettings(int resilience, int windowBytes, long backlogBytes) {
         settings.allow(List.of("resilience", "window.bytes", "backlog.bytes"));
         return new RingSettings(
                 (int) settings.number("resilience", ALL, 0, ALL),
-                (int) settings.number("window.bytes", DEFAULT_WINDOW_BYTES, LEAST_WINDOW_BYTES, MOST_WINDOW_BYTES),
-                settings.number("backlog.bytes", FROM_BUDGET, 0, MOST_BACKLOG_BYTES));
+                (int) settings.number("window.bytes", DEFAULT_WINDOW_BYTES, MIN_WINDOW_BYTES, MAX_WINDOW_BYTES),
+                settings.number("backlog.bytes", FROM_BUDGET, 0, MAX_BACKLOG_BYTES));
     }
 
     /** The limit of the backlog, if the memory budget allows this much. */

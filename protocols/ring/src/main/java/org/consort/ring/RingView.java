@@ -15,7 +15,7 @@ import org.consort.spi.protocol.ProtocolContext;
 /** One ring at one member, from its installation to the decision on how it ends. A view has one ring, and another for each bypass and return. */
 final class RingView {
 
-    private static final long SAY_AGAIN_NANOS = 50_000_000L;
+    private static final long RETRANSMIT_NANOS = 50_000_000L;
     private static final long BACK_OFF_NANOS = 100_000_000L;
     private static final long STALL_NANOS = 1_000_000_000L;
     private static final long TICK_NANOS = 20_000_000L;
@@ -43,13 +43,13 @@ final class RingView {
     /** What this ring counts toward the limit of the backlogs, after it has ended. */
     private long keptBytes;
 
-    private Ballot seen = Ballot.NONE;
+    private Ballot highestBallot = Ballot.NONE;
     private boolean asked;
     private boolean outdated;
     private boolean isCutOff;
     private long requestDueNanos = Long.MIN_VALUE;
     private long queryDueNanos = Long.MIN_VALUE;
-    private long standBackUntilNanos = Long.MIN_VALUE;
+    private long backOffUntilNanos = Long.MIN_VALUE;
     private long tickNanos;
     private long frozenNanos = Long.MAX_VALUE;
 
@@ -125,7 +125,7 @@ final class RingView {
     }
 
     /** True if all members are known to have entered this ring: they have covered a number, or sent a probe. */
-    boolean everybodyEntered() {
+    boolean allEntered() {
         return log.everywhere() > 0 && overdue.allEnteredRing();
     }
 
@@ -154,7 +154,7 @@ final class RingView {
     }
 
     /** This ring has ended, and is kept until a bypassed member has passed it. */
-    void keepForLong() {
+    void retainForBypassed() {
         keptBytes = log.moveToHeap() + (long) Backlog.ENTRY_BYTES * topology.size();
         shared.limit().changed(keptBytes);
     }
@@ -216,10 +216,10 @@ final class RingView {
 
     void linkUp(MemberId peer, long nowNanos) {
         if (topology.hasNeighbours() && peer.equals(topology.successorId())) {
-            handshake.greet(nowNanos);
+            handshake.sendHello(nowNanos);
         }
         reads.retransmit();
-        acceptor.fetchAgain();
+        acceptor.restartFetch();
         requestDueNanos = Long.MIN_VALUE;
     }
 
@@ -230,8 +230,8 @@ final class RingView {
     }
 
     void frame(ReceivedFrame frame, long nowNanos) {
-        monitor.heard(frame.from());
-        overdue.heard(frame.from());
+        monitor.onFrame(frame.from());
+        overdue.onFrame(frame.from());
         switch (frame.kind()) {
             case MessageKind.DATA -> data(frame);
             case MessageKind.HELLO -> hello(frame);
@@ -249,7 +249,7 @@ final class RingView {
             case MessageKind.QUERY -> {
                 // both are in this view: nobody is ahead
             }
-            case MessageKind.READ -> reads.asked(this, frame);
+            case MessageKind.READ -> reads.onQuery(this, frame);
             case MessageKind.RUNNING -> reads.running(this, frame);
             case MessageKind.PROBE -> probe(frame, nowNanos);
             case MessageKind.CATCH_UP -> catchUp(frame.from(), frame.in());
@@ -278,10 +278,10 @@ final class RingView {
     }
 
     /** A frame has arrived from a node that is still in an earlier ring. */
-    void heardFromStraggler(MemberId member) {
+    void onStragglerFrame(MemberId member) {
         int rank = view().rankOf(member);
         if (rank >= 0) {
-            overdue.heard(rank);
+            overdue.onFrame(rank);
         }
     }
 
@@ -310,11 +310,11 @@ final class RingView {
             context.stalled("");
         }
         if (stranded.isGivenUp(nowNanos)) {
-            coordinator.begin(seen, nowNanos);
+            coordinator.begin(highestBallot, nowNanos);
         } else if (coordinator.isActive()) {
             coordinator.step(nowNanos);
         } else if (wantsChange(nowNanos)) {
-            takePart(nowNanos);
+            participate(nowNanos);
         }
     }
 
@@ -323,7 +323,7 @@ final class RingView {
                 || coordinator.isActive()
                 || !successor.isReady()
                 || collector.isWaiting()
-                || reads.isAsking()
+                || reads.hasPendingQuery()
                 || status.hasComplaints()
                 || wantsChange(tickNanos);
         return Math.min(restless ? tickNanos : Long.MAX_VALUE, monitor.nextDeadlineNanos());
@@ -406,23 +406,23 @@ final class RingView {
     private void backlog(ReceivedFrame frame, long nowNanos) {
         frame.in().check(topology.isSelfBypassed(), "a backlog was sent to a member of the ring");
         long before = log.numbers().known();
-        data.takeBacklog(frame.in());
-        catchUp.answered(frame.from(), log.numbers().known() > before, nowNanos);
+        data.applyBacklog(frame.in());
+        catchUp.onResponse(frame.from(), log.numbers().known() > before, nowNanos);
     }
 
-    private void takePart(long nowNanos) {
+    private void participate(long nowNanos) {
         int candidate = coordinator.candidate();
         if (candidate < 0) {
             isCutOff = true;
             coordinator.stallWithoutRing(nowNanos);
         } else if (candidate != topology.self()) {
             if (nowNanos >= requestDueNanos) {
-                requestDueNanos = nowNanos + SAY_AGAIN_NANOS;
+                requestDueNanos = nowNanos + RETRANSMIT_NANOS;
                 sender.request(candidate, acceptor.promised(), status, nowNanos);
             }
             reportStall(candidate, nowNanos);
-        } else if (nowNanos >= standBackUntilNanos || coordinator.isAbandoned(acceptor.promised())) {
-            coordinator.begin(seen, nowNanos);
+        } else if (nowNanos >= backOffUntilNanos || coordinator.isAbandoned(acceptor.promised())) {
+            coordinator.begin(highestBallot, nowNanos);
         }
     }
 
@@ -442,7 +442,7 @@ final class RingView {
         if (acceptor.isFrozen() || frame.from() != topology.predecessor()) {
             return;
         }
-        if (!data.take(frame.in())) {
+        if (!data.apply(frame.in())) {
             sender.ready(topology.predecessor(), SuccessorSender.LOST, log);
         }
     }
@@ -468,7 +468,7 @@ final class RingView {
         } else if (successor.awaits(session)) {
             frame.in().check(log.canServe(number, held), "the successor lacks blocks that it had before");
             handshake.answered(number, held, nowNanos);
-            collector.sendAgain();
+            collector.retransmit();
         }
     }
 
@@ -481,15 +481,15 @@ final class RingView {
     private void request(ReceivedFrame frame, long nowNanos) {
         Ballot theirs = frame.ballot();
         CoordinatorRequest request = CoordinatorRequest.read(frame.in(), view());
-        seen = theirs.compareTo(seen) > 0 ? theirs : seen;
+        highestBallot = theirs.compareTo(highestBallot) > 0 ? theirs : highestBallot;
         asked |= !theirs.isNone();
-        request.tell(status, view(), nowNanos);
+        request.applyTo(status, view(), nowNanos);
         for (MemberStatus.Pair pair : request.complaints()) {
-            if (view().rankOf(pair.deaf()) == frame.from() && topology.isBypassed(view().rankOf(pair.unheard()))) {
+            if (view().rankOf(pair.reporter()) == frame.from() && topology.isBypassed(view().rankOf(pair.target()))) {
                 // There is no doubt which of the two has to go, and the sender's clients wait if its backlog is full.
                 context.complain(
-                        pair.unheard(),
-                        "the ring bypasses it, and " + pair.deaf().name() + " suspects it");
+                        pair.target(),
+                        "the ring bypasses it, and " + pair.reporter().name() + " suspects it");
             }
         }
     }
@@ -515,7 +515,7 @@ final class RingView {
     private void propose(ReceivedFrame frame, long nowNanos) {
         Ballot ballot = frame.ballot();
         BitSet unawaited = RankVector.readRanks(frame.in(), topology.size());
-        acceptor.propose(frame.from(), ballot, new ViewChangeAcceptor.Asked(readProposal(frame), unawaited), nowNanos);
+        acceptor.propose(frame.from(), ballot, new ViewChangeAcceptor.AcceptRequest(readProposal(frame), unawaited), nowNanos);
     }
 
     private void accept(ReceivedFrame frame, long nowNanos) {
@@ -525,7 +525,7 @@ final class RingView {
 
     private void refuse(ReceivedFrame frame, long nowNanos) {
         Ballot theirs = frame.ballot();
-        seen = theirs.compareTo(seen) > 0 ? theirs : seen;
+        highestBallot = theirs.compareTo(highestBallot) > 0 ? theirs : highestBallot;
         if (coordinator.isActive()) {
             coordinator.yieldTo(theirs);
             backOff(nowNanos);
@@ -547,13 +547,13 @@ final class RingView {
 
     private void fill(ReceivedFrame frame, long nowNanos) {
         if (acceptor.isFrozen()) {
-            data.takeFill(frame.in());
+            data.applyFill(frame.in());
             acceptor.proceedIfWaiting(nowNanos);
         }
     }
 
     /** Backs off for a while, so that another coordinator can finish. Older members try again sooner. */
     private void backOff(long nowNanos) {
-        standBackUntilNanos = nowNanos + BACK_OFF_NANOS + topology.self() * SAY_AGAIN_NANOS;
+        backOffUntilNanos = nowNanos + BACK_OFF_NANOS + topology.self() * RETRANSMIT_NANOS;
     }
 }

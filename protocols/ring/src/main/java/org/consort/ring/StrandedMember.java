@@ -33,7 +33,7 @@ final class StrandedMember {
             return false;
         }
         sinceNanos = Math.min(sinceNanos, nowNanos);
-        if (ring.view().policy() == View.Policy.LAST_SURVIVOR && everybodyElseIsGone()) {
+        if (ring.view().policy() == View.Policy.LAST_SURVIVOR && areAllOthersGone()) {
             acceptor.dropDecision();
             return true;
         }
@@ -44,7 +44,7 @@ final class StrandedMember {
         return false;
     }
 
-    private boolean everybodyElseIsGone() {
+    private boolean areAllOthersGone() {
         return ring.view().members().stream()
                 .allMatch(member -> member.id().equals(ring.id(ring.self())) || status.isGone(member.id()));
     }

@@ -15,24 +15,24 @@ final class SuccessorHandshake {
      * For how long links to the successor must have been up without delivering anything. Some networks drop only large packets. The successor then
      * answers on each new link, and is never silent, but no block gets through.
      */
-    private static final long USELESS_LINK_NANOS = 1_000_000_000L;
+    private static final long NO_PROGRESS_TIMEOUT_NANOS = 1_000_000_000L;
 
     /** A complaint of the coordinator reaches it through another member, and both wait before they act. It must not lapse meanwhile. */
     private static final long COMPLAINT_NANOS = 2 * MemberStatus.TIMEOUT_NANOS;
 
-    private static final long SAY_AGAIN_NANOS = 50_000_000L;
+    private static final long RETRANSMIT_NANOS = 50_000_000L;
 
     private final SuccessorSender successor;
     private final RingTopology ring;
     private final ProtocolContext context;
     private boolean hasEntered;
-    private long patientFromNanos;
+    private long waitingSinceNanos;
     private long dueNanos;
     private long answeredNanos;
     private boolean resends;
-    private long uselessNanos;
+    private long noProgressNanos;
     private long complainUntilNanos = Long.MIN_VALUE;
-    private long complainAgainNanos;
+    private long nextComplaintNanos;
 
     SuccessorHandshake(SuccessorSender successor, RingTopology ring, ProtocolContext context) {
         this.successor = successor;
@@ -42,25 +42,25 @@ final class SuccessorHandshake {
 
     /** This member has entered the view. */
     void begin(long nowNanos) {
-        patientFromNanos = nowNanos;
+        waitingSinceNanos = nowNanos;
         if (ring.hasNeighbours()) {
-            greet(nowNanos);
+            sendHello(nowNanos);
         }
     }
 
     /** Asks again on a new link. */
-    void greet(long nowNanos) {
+    void sendHello(long nowNanos) {
         if (hasEntered) {
-            patientFromNanos = nowNanos;
+            waitingSinceNanos = nowNanos;
         }
         successor.hello();
-        dueNanos = nowNanos + SAY_AGAIN_NANOS;
+        dueNanos = nowNanos + RETRANSMIT_NANOS;
     }
 
     /** The link broke. */
     void interrupted(long nowNanos) {
         if (successor.isReady() && resends) {
-            uselessNanos += nowNanos - answeredNanos;
+            noProgressNanos += nowNanos - answeredNanos;
         }
         successor.interrupted();
     }
@@ -70,17 +70,17 @@ final class SuccessorHandshake {
         SuccessorSender.Arrived arrived = successor.begin(number, seqs);
         resends = arrived != SuccessorSender.Arrived.ALL;
         if (arrived != SuccessorSender.Arrived.NOTHING) {
-            uselessNanos = 0;
+            noProgressNanos = 0;
             complainUntilNanos = Long.MIN_VALUE;
-        } else if (uselessNanos > USELESS_LINK_NANOS) {
+        } else if (noProgressNanos > NO_PROGRESS_TIMEOUT_NANOS) {
             complainUntilNanos = nowNanos + COMPLAINT_NANOS;
-            complainOfUselessLinks(nowNanos);
+            reportStalledLinks(nowNanos);
         }
         answeredNanos = nowNanos;
     }
 
-    private void complainOfUselessLinks(long nowNanos) {
-        complainAgainNanos = nowNanos + SAY_AGAIN_NANOS;
+    private void reportStalledLinks(long nowNanos) {
+        nextComplaintNanos = nowNanos + RETRANSMIT_NANOS;
         context.complain(
                 ring.successorId(),
                 "it answers, but receives no data; the network between the two may drop large packets (check the MTU)");
@@ -88,22 +88,22 @@ final class SuccessorHandshake {
 
     /** Asks again when that is due. */
     void tick(long nowNanos) {
-        if (nowNanos < complainUntilNanos && nowNanos >= complainAgainNanos) {
-            complainOfUselessLinks(nowNanos);
+        if (nowNanos < complainUntilNanos && nowNanos >= nextComplaintNanos) {
+            reportStalledLinks(nowNanos);
         }
         if (successor.isReady()) {
             // From here on, a missing answer is due to a broken link, whatever the reason for that is.
             hasEntered = true;
-            patientFromNanos = nowNanos;
+            waitingSinceNanos = nowNanos;
             return;
         }
         if (nowNanos < dueNanos) {
             return;
         }
-        dueNanos = nowNanos + SAY_AGAIN_NANOS;
-        successor.askAgain();
-        if (nowNanos - patientFromNanos > ENTRY_TIMEOUT_NANOS) {
-            patientFromNanos = nowNanos;
+        dueNanos = nowNanos + RETRANSMIT_NANOS;
+        successor.resendHello();
+        if (nowNanos - waitingSinceNanos > ENTRY_TIMEOUT_NANOS) {
+            waitingSinceNanos = nowNanos;
             context.complain(
                     ring.successorId(), "it has not entered view " + ring.view().number());
         }

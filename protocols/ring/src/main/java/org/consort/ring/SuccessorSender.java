@@ -56,12 +56,12 @@ final class SuccessorSender {
         if (ring.hasNeighbours()) {
             ready = false;
             session++;
-            askAgain();
+            resendHello();
         }
     }
 
     /** Repeats the question. */
-    void askAgain() {
+    void resendHello() {
         context.send(
                 ring.successorId(),
                 wire.begin(context.frame(), MessageKind.HELLO).putInt(session));
@@ -121,12 +121,12 @@ final class SuccessorSender {
 
     /** Sends everything that is new, in as few frames as possible. */
     void flush() {
-        while (ready && hasNews() && sendOne()) {
+        while (ready && hasUnsent() && sendOne()) {
             // until nothing is left, or the link is full
         }
     }
 
-    private boolean hasNews() {
+    private boolean hasUnsent() {
         if (!ring.successorIsSequencer() && sentNumber < log.covered()
                 || !ring.successorIsStabilizer() && sentStable < log.stable()
                 || !ring.successorIsLast() && sentEverywhere < log.everywhere()) {

@@ -18,7 +18,7 @@ final class ViewChangeAcceptor {
     private static final long NEXT_DONOR_NANOS = 20_000_000L;
 
     /** Each request is answered with all missing blocks. On a slow link, more copies would only delay the first one. */
-    private static final long FETCH_AGAIN_NANOS = 1_000_000_000L;
+    private static final long FETCH_RETRY_NANOS = 1_000_000_000L;
 
     private final ViewLog log;
     private final RingTopology ring;
@@ -41,7 +41,7 @@ final class ViewChangeAcceptor {
      * @param unawaited ranks whose acceptance the coordinator does not wait for, whether or not they are in the next
      *     view
      */
-    record Asked(ViewProposal proposal, BitSet unawaited) {}
+    record AcceptRequest(ViewProposal proposal, BitSet unawaited) {}
 
     ViewChangeAcceptor(ViewLog log, ViewChangeSender sender, MemberStatus status) {
         this.status = status;
@@ -127,7 +127,7 @@ final class ViewChangeAcceptor {
     }
 
     /** @return true if this member accepted; then it has told the coordinator, unless it is the coordinator itself */
-    boolean propose(int from, Ballot ballot, Asked asked, long nowNanos) {
+    boolean propose(int from, Ballot ballot, AcceptRequest asked, long nowNanos) {
         if (decided) {
             return false;
         }
@@ -136,7 +136,7 @@ final class ViewChangeAcceptor {
             return false;
         }
         if (!ballot.equals(pendingBallot)) {
-            fetchAgain();
+            restartFetch();
         }
         pending = asked.proposal();
         unawaited = asked.unawaited();
@@ -149,7 +149,7 @@ final class ViewChangeAcceptor {
         if (!decided) {
             decided = true;
             if (pending == null || !Arrays.equals(pending.neededSeqs(ring.size()), proposal.neededSeqs(ring.size()))) {
-                fetchAgain();
+                restartFetch();
             }
             pending = proposal;
             proceed(nowNanos);
@@ -172,7 +172,7 @@ final class ViewChangeAcceptor {
         if (decided) {
             return false;
         }
-        if (!sender.leaveOut(new Asked(proposal, unawaited), status)) {
+        if (!sender.leaveOut(new AcceptRequest(proposal, unawaited), status)) {
             return false;
         }
         accepted = Optional.of(proposal);
@@ -191,7 +191,7 @@ final class ViewChangeAcceptor {
     }
 
     /** Starts over with the first donor: the proposal is new, or a link has lost requests or answers. */
-    void fetchAgain() {
+    void restartFetch() {
         fetchDueNanos = Long.MIN_VALUE;
         fetches = 0;
     }
@@ -201,7 +201,7 @@ final class ViewChangeAcceptor {
         if (nowNanos < fetchDueNanos || !log.reaches(proposal)) {
             return;
         }
-        fetchDueNanos = nowNanos + ((fetches + 1) % ring.size() == 0 ? FETCH_AGAIN_NANOS : NEXT_DONOR_NANOS);
+        fetchDueNanos = nowNanos + ((fetches + 1) % ring.size() == 0 ? FETCH_RETRY_NANOS : NEXT_DONOR_NANOS);
         long[] needed = proposal.neededSeqs(ring.size());
         for (int origin = 0; origin < needed.length; origin++) {
             long held = log.origin(origin).held();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ViewChangeCoordinator {
 
-    private static final long SAY_AGAIN_NANOS = 50_000_000L;
+    private static final long RETRANSMIT_NANOS = 50_000_000L;
     private static final long ANSWER_TIMEOUT_NANOS = 2_000_000_000L;
 
     private final ViewChangeAcceptor acceptor;
@@ -47,10 +47,10 @@ final class ViewChangeCoordinator {
     private boolean lastLeaves;
     private boolean stalled;
     /** Whether the members have to report again whom they hear. */
-    private boolean asksAgain;
+    private boolean needsNewReports;
 
     private long beganNanos;
-    private long sayDueNanos;
+    private long retransmitDueNanos;
 
     ViewChangeCoordinator(
             ViewChangeAcceptor acceptor,
@@ -118,7 +118,7 @@ final class ViewChangeCoordinator {
         accepts.clear();
         proposal = null;
         beganNanos = nowNanos;
-        sayDueNanos = nowNanos;
+        retransmitDueNanos = nowNanos;
         step(nowNanos);
     }
 
@@ -154,8 +154,8 @@ final class ViewChangeCoordinator {
         if (proposal != null) {
             settle(proposal, nowNanos);
         }
-        if (!settled && nowNanos >= sayDueNanos) {
-            sayDueNanos = nowNanos + SAY_AGAIN_NANOS;
+        if (!settled && nowNanos >= retransmitDueNanos) {
+            retransmitDueNanos = nowNanos + RETRANSMIT_NANOS;
             retransmit(nowNanos);
         }
     }
@@ -182,11 +182,11 @@ final class ViewChangeCoordinator {
             return;
         }
         // The next view would soon be followed by a smaller one, without any of those that this one leaves out.
-        asksAgain = accepted.isEmpty() && status.isUndecided(ring.view(), staying, nowNanos);
-        if (asksAgain) {
+        needsNewReports = accepted.isEmpty() && status.isUndecided(ring.view(), staying, nowNanos);
+        if (needsNewReports) {
             return;
         }
-        ViewProposal chosen = accepted.isPresent() ? inLine(accepted.get(), nowNanos) : fresh(nowNanos);
+        ViewProposal chosen = accepted.isPresent() ? inLine(accepted.get(), nowNanos) : newProposal(nowNanos);
         if (chosen.members().isEmpty()) {
             lastLeaves = true;
             return;
@@ -196,9 +196,9 @@ final class ViewChangeCoordinator {
         bypassedAtProposal = bypassed(nowNanos);
         crashedAtProposal = crashed();
         beganNanos = nowNanos;
-        sayDueNanos = nowNanos;
+        retransmitDueNanos = nowNanos;
         if (acceptor.propose(
-                ring.self(), ballot, new ViewChangeAcceptor.Asked(chosen, unawaitedAtProposal), nowNanos)) {
+                ring.self(), ballot, new ViewChangeAcceptor.AcceptRequest(chosen, unawaitedAtProposal), nowNanos)) {
             accepts.set(ring.self());
         }
     }
@@ -279,10 +279,10 @@ final class ViewChangeCoordinator {
     private void retransmit(long nowNanos) {
         ViewProposal proposed = proposal;
         for (int rank : others()) {
-            if (proposed == null && (stalled || asksAgain || !reports.containsKey(rank))) {
+            if (proposed == null && (stalled || needsNewReports || !reports.containsKey(rank))) {
                 sender.flush(rank, ballot);
             } else if (proposed != null && !accepts.get(rank)) {
-                sender.propose(rank, ballot, new ViewChangeAcceptor.Asked(proposed, unawaitedAtProposal));
+                sender.propose(rank, ballot, new ViewChangeAcceptor.AcceptRequest(proposed, unawaitedAtProposal));
             }
         }
         complain(nowNanos);
@@ -320,7 +320,7 @@ final class ViewChangeCoordinator {
         return chosen;
     }
 
-    private ViewProposal fresh(long nowNanos) {
+    private ViewProposal newProposal(long nowNanos) {
         View view = ring.view();
         List<Member> next = new ArrayList<>();
         boolean[] leaving = new boolean[view.size()];
@@ -443,7 +443,7 @@ final class ViewChangeCoordinator {
     private BitSet excluded(long nowNanos) {
         BitSet ranks = new BitSet();
         for (int rank = 0; rank < ring.size(); rank++) {
-            ranks.set(rank, status.mustGo(ring.view(), ring.id(rank), nowNanos));
+            ranks.set(rank, status.mustBeExcluded(ring.view(), ring.id(rank), nowNanos));
         }
         return ranks;
     }

@@ -44,7 +44,7 @@ final class ViewChangeSender {
         int known = 0;
         for (MemberStatus.Pair pair : pairs) {
             if (pair.isOf(view)) {
-                frame.putByte(view.rankOf(pair.deaf())).putByte(view.rankOf(pair.unheard()));
+                frame.putByte(view.rankOf(pair.reporter())).putByte(view.rankOf(pair.target()));
                 known++;
             }
         }
@@ -70,7 +70,7 @@ final class ViewChangeSender {
         send(to, frame);
     }
 
-    void propose(int to, Ballot ballot, ViewChangeAcceptor.Asked asked) {
+    void propose(int to, Ballot ballot, ViewChangeAcceptor.AcceptRequest asked) {
         Frame frame = ballot(MessageKind.PROPOSE, ballot);
         RankVector.writeRanks(frame, asked.unawaited(), ring.size());
         asked.proposal().write(frame);
@@ -88,7 +88,7 @@ final class ViewChangeSender {
      *
      * @return false if it is not stable yet
      */
-    boolean leaveOut(ViewChangeAcceptor.Asked accepted, MemberStatus status) {
+    boolean leaveOut(ViewChangeAcceptor.AcceptRequest accepted, MemberStatus status) {
         List<MemberId> leftOut = new ArrayList<>();
         for (int rank = 0; rank < ring.size(); rank++) {
             MemberId id = ring.id(rank);

@@ -60,7 +60,7 @@ final class VoteCollector {
         } else if (soFar != null) {
             pass(voteId, soFar);
         } else if (passedOn.containsKey(voteId)) {
-            comeOutAlone(voteId);
+            reportOwnAnswer(voteId);
         } else {
             dueNanos.putIfAbsent(voteId, UNTIMED);
         }
@@ -96,14 +96,14 @@ final class VoteCollector {
                 if (soFar != null) {
                     pass(voteId, soFar);
                 } else if (own.containsKey(voteId)) {
-                    comeOutAlone(voteId);
+                    reportOwnAnswer(voteId);
                 }
             }
         }
     }
 
     /** There is a new link. What was sent over the old one may be lost, so it is sent again. */
-    void sendAgain() {
+    void retransmit() {
         unsent.putAll(passedOn);
     }
 
@@ -119,7 +119,7 @@ final class VoteCollector {
         }
     }
 
-    private void comeOutAlone(long voteId) {
+    private void reportOwnAnswer(long voteId) {
         ByteBuffer mine = own.get(voteId);
         if (mine != null) {
             context.collected(new Tally(voteId, Map.of(ring.ordinal(ring.self()), mine)));

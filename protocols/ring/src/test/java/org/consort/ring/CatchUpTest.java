@@ -25,7 +25,7 @@ class CatchUpTest {
     @Test
     void a_donor_whose_probes_queue_behind_a_slow_answer_is_not_replaced() {
         catchUp.tick(0);
-        catchUp.answered(0, true, 200 * MILLI);
+        catchUp.onResponse(0, true, 200 * MILLI);
 
         hearOnlyTheOtherMember(200, 420);
         assertEquals(2, requests());
@@ -37,7 +37,7 @@ class CatchUpTest {
     @Test
     void a_donor_on_a_fast_link_is_replaced_after_one_timeout() {
         catchUp.tick(0);
-        catchUp.answered(0, true, MILLI);
+        catchUp.onResponse(0, true, MILLI);
 
         hearOnlyTheOtherMember(20, 140);
         assertEquals(2, requests(), "the first large frame on a slow link takes as long");
@@ -48,7 +48,7 @@ class CatchUpTest {
 
     private void hearOnlyTheOtherMember(long fromMillis, long toMillis) {
         for (long millis = fromMillis; millis < toMillis; millis += 20) {
-            monitor.heard(1);
+            monitor.onFrame(1);
             monitor.tick(ResponseMonitor.Need.ALWAYS, millis * MILLI);
             catchUp.tick(millis * MILLI);
         }

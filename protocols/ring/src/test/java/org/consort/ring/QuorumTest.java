@@ -55,7 +55,7 @@ class QuorumTest {
             for (int first = 1; first <= all; first++) {
                 for (int deadFirst : subsets(all & ~first)) {
                     if (permits(view, first, deadFirst, 0) || permits(view, first, deadFirst, deadFirst)) {
-                        assertNobodyElseGoesOn(view, first, deadFirst);
+                        assertNoOtherQuorum(view, first, deadFirst);
                     }
                 }
             }
@@ -66,7 +66,7 @@ class QuorumTest {
      * Later, more members may be dead, above all those of the first part. But they died out of contact with the
      * remaining ones.
      */
-    private static void assertNobodyElseGoesOn(View view, int first, int deadFirst) {
+    private static void assertNoOtherQuorum(View view, int first, int deadFirst) {
         int all = (1 << view.size()) - 1;
         for (int second : subsets(all & ~first & ~deadFirst)) {
             for (int dead : subsets(all & ~second)) {
@@ -100,13 +100,13 @@ class QuorumTest {
                 int all = (1 << n) - 1;
                 for (int living = 1; living <= all; living++) {
                     boolean blocks = Quorum.blocks(view, bits(living));
-                    assertEquals(blocks, !somebodyElseGoesOn(view, all & ~living), policy + " of " + n + ": " + living);
+                    assertEquals(blocks, !hasOtherQuorum(view, all & ~living), policy + " of " + n + ": " + living);
                 }
             }
         }
     }
 
-    private static boolean somebodyElseGoesOn(View view, int others) {
+    private static boolean hasOtherQuorum(View view, int others) {
         for (int present : subsets(others)) {
             for (int dead : subsets(others & ~present)) {
                 if (present != 0 && (permits(view, present, dead, dead) || permits(view, present, dead, 0))) {

@@ -50,7 +50,7 @@ class SuccessorHandshakeTest {
         successor.begin(2, new long[] {0, 0});
         tick(10, 60_000);
         successor.interrupted();
-        handshake.greet(60_010 * MILLI);
+        handshake.sendHello(60_010 * MILLI);
         tick(60_020, 62_900);
         assertEquals(List.of(), complaints);
         tick(62_910, 63_500);
@@ -74,7 +74,7 @@ class SuccessorHandshakeTest {
         log.take(0, new Block(0, Delivery.ATOMIC, 1, Slab.of(ByteBuffer.allocate(8)), 0, 8));
         successor.flush();
         handshake.interrupted(untilMillis * MILLI);
-        handshake.greet(untilMillis * MILLI);
+        handshake.sendHello(untilMillis * MILLI);
         handshake.answered(0, new long[] {held, untilMillis}, untilMillis * MILLI);
     }
 

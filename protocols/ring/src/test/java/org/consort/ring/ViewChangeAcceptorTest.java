@@ -50,7 +50,7 @@ class ViewChangeAcceptorTest {
     @Test
     void a_proposal_of_a_lower_ballot_than_promised_is_refused() {
         acceptor.flush(1, HIGH);
-        acceptor.propose(0, LOW, new ViewChangeAcceptor.Asked(nothing(), new BitSet()), 1);
+        acceptor.propose(0, LOW, new ViewChangeAcceptor.AcceptRequest(nothing(), new BitSet()), 1);
         assertTrue(acceptor.report().accepted().isEmpty());
         assertEquals(List.of(MessageKind.REPORT, MessageKind.REFUSE), sent.kinds);
     }
@@ -79,9 +79,9 @@ class ViewChangeAcceptorTest {
         return new ViewProposal(7, 3, view.members(), new BitSet(), 1, List.of(), new long[3], new int[3]);
     }
 
-    private ViewChangeAcceptor.Asked oneBlockOf(int origin) {
+    private ViewChangeAcceptor.AcceptRequest oneBlockOf(int origin) {
         List<NumberRange> ranges = List.of(new NumberRange(origin, 1));
-        return new ViewChangeAcceptor.Asked(
+        return new ViewChangeAcceptor.AcceptRequest(
                 new ViewProposal(7, 3, view.members(), new BitSet(), 1, ranges, new long[3], new int[3]), new BitSet());
     }
 }

@@ -30,17 +30,17 @@ final class ExclusionNotice {
     }
 
     /** A member has shown which view it is in. */
-    void shown(MemberId peer, long number) {
+    void onViewAnnounced(MemberId peer, long number) {
         if (number > view.number()) {
             awaited.remove(peer);
         }
     }
 
     /** Notifies the awaited members again. Returns true if the wait is over. */
-    boolean again(ReachableMembers reachable, PastViews pastViews, long nowNanos) {
+    boolean retransmit(ReachableMembers reachable, PastViews pastViews, long nowNanos) {
         tries++;
         awaited.removeIf(peer -> reachable.isDead(peer) || reachable.isOut(peer) && tries > TRIES_FOR_SUSPECTS);
-        awaited.forEach(peer -> pastViews.tell(peer, view, next));
+        awaited.forEach(peer -> pastViews.sendDecision(peer, view, next));
         return isOver(nowNanos);
     }
 

@@ -7,7 +7,7 @@ enum MessageKind {
     /** A frame of the {@link BlockOrdering}. */
     ORDERING(0x60),
     /** To the coordinator: who wants to join or leave, or that this member is frozen and nobody leads a view change. */
-    WISH(0x61),
+    REQUEST(0x61),
     /** From the coordinator: freeze, and report what you hold. */
     FLUSH(0x62),
     REPORT(0x63),
@@ -16,7 +16,7 @@ enum MessageKind {
     /** How the view of the receiver ended. */
     INSTALL(0x66),
     /** Shows in its header which view the sender is in. */
-    SHOW(0x67),
+    ANNOUNCE(0x67),
     /** The receiver is excluded, and no member keeps what it would have to deliver. */
     OUTDATED(0x68);
 

@@ -57,19 +57,19 @@ final class PastViews {
     }
 
     /** Sends a member of a view the proposal with which the view ended. */
-    void tell(MemberId to, View view, ViewProposal next) {
-        tell(to, new Ending(view.line(), view.number(), next));
+    void sendDecision(MemberId to, View view, ViewProposal next) {
+        sendDecision(to, new Ending(view.line(), view.number(), next));
     }
 
-    private void tell(MemberId to, Ending ending) {
+    private void sendDecision(MemberId to, Ending ending) {
         Frame frame = new FrameHeader(MessageKind.INSTALL, ending.line(), ending.number()).write(context.frame());
         ending.next().write(frame);
         context.send(to, frame);
     }
 
     /** Shows a member which view this member is in. */
-    void show(MemberId to, View current) {
-        context.send(to, FrameHeader.of(MessageKind.SHOW, current).write(context.frame()));
+    void announceView(MemberId to, View current) {
+        context.send(to, FrameHeader.of(MessageKind.ANNOUNCE, current).write(context.frame()));
     }
 
     /** Answers a frame of another view: either its sender is behind, or this member is. */
@@ -78,8 +78,8 @@ final class PastViews {
         if (header.kind() == MessageKind.OUTDATED) {
             outdated(from, in, current);
         } else if (header.number() > current.number()) {
-            if (header.kind() != MessageKind.SHOW && isDue(from, now)) {
-                show(from, current);
+            if (header.kind() != MessageKind.ANNOUNCE && isDue(from, now)) {
+                announceView(from, current);
             }
         } else if (header.number() < current.number()) {
             answerStraggler(from, header, current, now);
@@ -98,7 +98,7 @@ final class PastViews {
 
     private void answerStraggler(MemberId from, FrameHeader header, View current, long now) {
         if (header.kind() == MessageKind.INSTALL) {
-            show(from, current);
+            announceView(from, current);
             return;
         }
         if (!isDue(from, now)) {
@@ -109,7 +109,7 @@ final class PastViews {
                 .findFirst();
         boolean wasThere = header.number() >= firstNumber;
         if (ending.isPresent()) {
-            tell(from, ending.get());
+            sendDecision(from, ending.get());
         } else if (!current.contains(from) || wasThere) {
             Frame frame = FrameHeader.of(MessageKind.OUTDATED, current).write(context.frame());
             context.send(from, frame.putLong(header.line()).putLong(header.number()));

@@ -71,7 +71,7 @@ final class ReachableMembers {
     }
 
     /** A readable explanation of why these members are not a quorum. */
-    String whyNot(View view, Set<MemberId> members) {
+    String noQuorumReason(View view, Set<MemberId> members) {
         List<MemberId> missing = view.members().stream()
                 .map(Member::id)
                 .filter(id -> !members.contains(id))
@@ -91,7 +91,7 @@ final class ReachableMembers {
                 long living = view.members().stream()
                         .filter(member -> !dead.contains(member.id()))
                         .count();
-                yield members.size() >= Math.min(view.size() / 2 + 1, living) && !othersMayGoOn(view, members);
+                yield members.size() >= Math.min(view.size() / 2 + 1, living) && !othersMayHaveQuorum(view, members);
             }
             case LAST_SURVIVOR -> true;
             case STATIC ->
@@ -104,7 +104,7 @@ final class ReachableMembers {
     }
 
     /** Whether the members out of contact, dead or alive, could have been a majority without these. */
-    private boolean othersMayGoOn(View view, Set<MemberId> members) {
+    private boolean othersMayHaveQuorum(View view, Set<MemberId> members) {
         long together = view.members().stream()
                 .filter(member -> inContact.contains(member.id()) && !members.contains(member.id()))
                 .count();

@@ -33,7 +33,7 @@ public final class ViewAgreement {
      */
     private static final long RANK_NANOS = 40_000_000;
 
-    private static final int ROUNDS_IN_VAIN = 8;
+    private static final int MAX_FAILED_ROUNDS = 8;
 
     private final MemberId self;
     private final GatedContext context;
@@ -43,14 +43,14 @@ public final class ViewAgreement {
     private final PastViews pastViews;
     private Optional<View> installed = Optional.empty();
     private boolean frozen;
-    private long unled;
+    private long orphanedAttempt;
     private Ballot promised = Ballot.NONE;
     private Ballot accepted = Ballot.NONE;
     private Optional<ViewProposal> proposal = Optional.empty();
     private Optional<Proposed> pending = Optional.empty();
     private Optional<FlushRound> round = Optional.empty();
     private Optional<ExclusionNotice> notice = Optional.empty();
-    private int roundsInVain;
+    private int failedRounds;
     private long retryAt = Long.MAX_VALUE;
 
     /**
@@ -105,8 +105,8 @@ public final class ViewAgreement {
             return Optional.empty();
         }
         if (notice.isPresent()) {
-            notice.get().shown(from, header.number());
-            part(nowNanos);
+            notice.get().onViewAnnounced(from, header.number());
+            continueLeaving(nowNanos);
         } else if (!header.isOf(view())) {
             pastViews.answer(from, header, in, nowNanos);
         } else if (view().contains(from)) {
@@ -120,7 +120,7 @@ public final class ViewAgreement {
 
     private void read(MemberId from, MessageKind kind, ByteReader in, long now) {
         switch (kind) {
-            case WISH -> readRequest(from, in, now);
+            case REQUEST -> readRequest(from, in, now);
             case FLUSH -> flushed(from, Ballot.readLast(in, view().rankOf(from)), now);
             case REPORT -> {
                 Ballot ballot = Ballot.read(in);
@@ -192,7 +192,7 @@ public final class ViewAgreement {
     /** The time of {@link #nextDeadlineNanos} has come, or may have. */
     public void deadline(long nowNanos) {
         if (notice.isPresent()) {
-            part(nowNanos);
+            continueLeaving(nowNanos);
         } else if (nowNanos >= retryAt) {
             complain();
             reconsider(true, nowNanos);
@@ -229,11 +229,11 @@ public final class ViewAgreement {
         Set<MemberId> there = reachable.reachable(view());
         there.add(self);
         boolean mayGoOn = reachable.isQuorum(view(), there);
-        context.stalled(mayGoOn ? "" : reachable.whyNot(view(), there));
+        context.stalled(mayGoOn ? "" : reachable.noQuorumReason(view(), there));
         MemberId leader = reachable.coordinator(view()).orElse(self);
         if (!leader.equals(self)) {
-            Frame frame = frame(MessageKind.WISH);
-            joinsAndLeaves.write(frame, joinsAndLeaves.isLeaving(self) && mayGo(self), frozen ? promised.attempt() : 0);
+            Frame frame = frame(MessageKind.REQUEST);
+            joinsAndLeaves.write(frame, joinsAndLeaves.isLeaving(self) && mayLeave(self), frozen ? promised.attempt() : 0);
             context.send(leader, frame);
         } else if (mayGoOn) {
             coordinate(there, now);
@@ -243,23 +243,23 @@ public final class ViewAgreement {
     private boolean isNeeded() {
         boolean changes = view().members().stream()
                 .map(Member::id)
-                .anyMatch(id -> reachable.isOut(id) || joinsAndLeaves.isLeaving(id) && mayGo(id));
-        return changes || frozen || unled > 0 || joinsAndLeaves.hasJoiners();
+                .anyMatch(id -> reachable.isOut(id) || joinsAndLeaves.isLeaving(id) && mayLeave(id));
+        return changes || frozen || orphanedAttempt > 0 || joinsAndLeaves.hasJoiners();
     }
 
     /** This member leaves only after its own blocks are delivered. */
-    private boolean mayGo(MemberId leaver) {
+    private boolean mayLeave(MemberId leaver) {
         return !leaver.equals(self) || !ordering.hasUndelivered();
     }
 
     private void coordinate(Set<MemberId> asked, long now) {
         boolean leavesLast =
-                asked.size() == 1 && joinsAndLeaves.isLeaving(self) && mayGo(self) && !joinsAndLeaves.hasJoiners();
+                asked.size() == 1 && joinsAndLeaves.isLeaving(self) && mayLeave(self) && !joinsAndLeaves.hasJoiners();
         if (leavesLast && proposal.isEmpty()) {
             context.excluded("the last member left");
             return;
         }
-        long attempt = Math.max(unled, promised.attempt()) + 1;
+        long attempt = Math.max(orphanedAttempt, promised.attempt()) + 1;
         FlushRound next = new FlushRound(self, new Ballot(attempt, view().rankOf(self)), asked);
         round = Optional.of(next);
         for (MemberId peer : next.asked()) {
@@ -274,8 +274,8 @@ public final class ViewAgreement {
 
     /** Complains of members that seem to be reachable but answer no ballot, since they block the whole group. */
     private void complain() {
-        if (round.isPresent() && ++roundsInVain >= ROUNDS_IN_VAIN) {
-            roundsInVain = 0;
+        if (round.isPresent() && ++failedRounds >= MAX_FAILED_ROUNDS) {
+            failedRounds = 0;
             round.get().silent().stream()
                     .filter(peer -> !peer.equals(self))
                     .forEach(peer -> context.complain(peer, "it did not answer during a view change"));
@@ -284,7 +284,7 @@ public final class ViewAgreement {
 
     private void readRequest(MemberId from, ByteReader in, long now) {
         // The sender is frozen by a ballot that nobody leads any more. Only another view change unfreezes it.
-        unled = Math.max(unled, joinsAndLeaves.read(from, in, view()));
+        orphanedAttempt = Math.max(orphanedAttempt, joinsAndLeaves.read(from, in, view()));
         reconsider(false, now);
     }
 
@@ -393,7 +393,7 @@ public final class ViewAgreement {
         old.members().stream()
                 .map(Member::id)
                 .filter(peer -> !peer.equals(self) && !reachable.isDead(peer))
-                .forEach(peer -> pastViews.tell(peer, old, next));
+                .forEach(peer -> pastViews.sendDecision(peer, old, next));
         end(next, now);
     }
 
@@ -407,7 +407,7 @@ public final class ViewAgreement {
             frozen = true;
             notice = Optional.of(new ExclusionNotice(old, next, now));
             retryAt = now + RETRY_NANOS;
-            part(now);
+            continueLeaving(now);
         }
     }
 
@@ -415,13 +415,13 @@ public final class ViewAgreement {
         installed = Optional.of(next);
         pastViews.enter(next);
         frozen = false;
-        unled = 0;
+        orphanedAttempt = 0;
         promised = Ballot.NONE;
         accepted = Ballot.NONE;
         proposal = Optional.empty();
         pending = Optional.empty();
         round = Optional.empty();
-        roundsInVain = 0;
+        failedRounds = 0;
         retryAt = Long.MAX_VALUE;
         reachable.enter(next);
         joinsAndLeaves.enter(next);
@@ -431,12 +431,12 @@ public final class ViewAgreement {
         reconsider(false, now);
     }
 
-    private void part(long now) {
+    private void continueLeaving(long now) {
         ExclusionNotice last = notice.orElseThrow();
         boolean over = last.isOver(now);
         if (!over && now >= retryAt) {
             retryAt = now + RETRY_NANOS;
-            over = last.again(reachable, pastViews, now);
+            over = last.retransmit(reachable, pastViews, now);
         }
         if (over) {
             context.excluded(last.why(joinsAndLeaves.isLeaving(self)));
