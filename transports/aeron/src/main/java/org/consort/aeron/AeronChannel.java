@@ -123,15 +123,15 @@ final class AeronChannel extends GroupChannel implements AeronLinkEventLoop.Part
     }
 
     @Override
-    public int turn(long nowNanos) {
+    public int doWork(long nowNanos) {
         int work = 0;
         boolean gone = false;
         for (int i = 0; i < incoming.size(); i++) {
-            work += incoming.get(i).turn(nowNanos);
+            work += incoming.get(i).doWork(nowNanos);
             gone |= incoming.get(i).isGone();
         }
         for (int i = 0; i < outgoing.size(); i++) {
-            work += outgoing.get(i).turn(nowNanos);
+            work += outgoing.get(i).doWork(nowNanos);
             gone |= outgoing.get(i).isGone();
         }
         if (gone) {

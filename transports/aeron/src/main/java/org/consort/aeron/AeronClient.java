@@ -56,7 +56,7 @@ final class AeronClient {
 
     /** Connects to the driver; does nothing if the driver is not running. */
     void open() {
-        if (aeron != null || !driver.isThere()) {
+        if (aeron != null || !driver.isAvailable()) {
             return;
         }
         generation = driver.generation();
@@ -80,7 +80,7 @@ final class AeronClient {
     }
 
     /** Runs the client's duty cycle. Returns the amount of work done. */
-    int turn() {
+    int doWork() {
         AgentInvoker due = conductor;
         return due == null ? 0 : due.invoke();
     }
@@ -165,7 +165,7 @@ final class AeronClient {
     }
 
     /** Cancels the opening of the data stream with this id. */
-    void giveUpReceiving(long id) {
+    void cancelReceiving(long id) {
         Aeron open = aeron;
         if (open != null && !open.isClosed()) {
             open.asyncRemoveSubscription(id);
@@ -173,7 +173,7 @@ final class AeronClient {
     }
 
     /** Cancels the opening of the data stream with this id. */
-    void giveUpSending(long id) {
+    void cancelSending(long id) {
         Aeron open = aeron;
         if (open != null && !open.isClosed()) {
             open.asyncRemovePublication(id);

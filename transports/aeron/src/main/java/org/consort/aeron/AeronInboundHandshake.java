@@ -38,7 +38,7 @@ final class AeronInboundHandshake extends InboundHandshake<AeronChannel> impleme
     private final TransportContext context;
     private final String address;
     private final long deadlineNanos;
-    private Runnable onward = () -> {};
+    private Runnable handOver = () -> {};
     private boolean hasRead;
 
     AeronInboundHandshake(ControlConnection control, TransportContext context, String address) {
@@ -53,19 +53,19 @@ final class AeronInboundHandshake extends InboundHandshake<AeronChannel> impleme
      * Passes the connection on to its group, if it was accepted. Must not be called while the connection is being read:
      * from then on another thread reads it.
      */
-    void goOn() {
-        onward.run();
+    void handOver() {
+        handOver.run();
     }
 
     /** Closes the connection if the handshake took too long. */
-    void judge(long nowNanos) {
+    void checkTimeout(long nowNanos) {
         if (nowNanos - deadlineNanos > 0) {
             timedOut();
         }
     }
 
     /** Closes the connection, since too many have an incomplete handshake. */
-    void makeRoom() {
+    void evict() {
         context.counters().overLimit.increment();
         abort("too many handshakes in progress");
     }
@@ -89,8 +89,8 @@ final class AeronInboundHandshake extends InboundHandshake<AeronChannel> impleme
     @Override
     protected boolean check(HandshakeRequest request) {
         int term = request.extension().isEmpty() ? 0 : request.extension().get(0);
-        boolean isValid = term >= AeronSettings.LEAST_TERM_BYTES
-                && term <= AeronSettings.MOST_TERM_BYTES
+        boolean isValid = term >= AeronSettings.MIN_TERM_BYTES
+                && term <= AeronSettings.MAX_TERM_BYTES
                 && Integer.bitCount(term) == 1;
         if (!isValid && !request.isGreeting()) {
             throw new MalformedException("a log with terms of " + term + " bytes");
@@ -100,7 +100,7 @@ final class AeronInboundHandshake extends InboundHandshake<AeronChannel> impleme
 
     @Override
     protected void link(AeronChannel group, HandshakeRequest request, Optional<LinkAuthenticator.Accepted> exchange) {
-        onward = () -> {
+        handOver = () -> {
             control.detach();
             group.awaits(new CheckedRequest(control, request, address, exchange));
         };
@@ -112,13 +112,13 @@ final class AeronInboundHandshake extends InboundHandshake<AeronChannel> impleme
     }
 
     @Override
-    public void heard(ByteBuffer in) {
+    public void onData(ByteBuffer in) {
         hasRead = true;
         received(in);
     }
 
     @Override
-    public void broke(String why, boolean refused) {
+    public void disconnected(String why, boolean refused) {
         disconnected(hasRead);
     }
 }

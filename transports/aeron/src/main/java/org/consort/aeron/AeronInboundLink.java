@@ -80,7 +80,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
     private String why = "closed by the peer";
     private boolean bad;
     private long reads;
-    private Runnable whenGone = () -> {};
+    private Runnable whenClosed = () -> {};
 
     AeronInboundLink(AeronInboundHandshake.CheckedRequest checkedRequest, End end, Owner owner) {
         this.checkedRequest = checkedRequest;
@@ -129,7 +129,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
     /** Opens the data stream, or refuses the link. */
     void begin() {
         deadlineNanos = System.nanoTime() + context.handshakeNanos();
-        Optional<String> lacking = context.driver().lacks(1, checkedRequest.termBytes());
+        Optional<String> lacking = context.driver().spaceShortage(1, checkedRequest.termBytes());
         if (lacking.isPresent()) {
             refuse("there is no room for another link: " + lacking.get());
             return;
@@ -172,16 +172,16 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
             gone.run();
             return;
         }
-        whenGone = gone;
+        whenClosed = gone;
         state = State.LEAVING;
         control.send(WireFormat.CONTROL_GOODBYE);
     }
 
     /** Continues what is in progress. Returns the amount of work done. */
-    int turn(long nowNanos) {
+    int doWork(long nowNanos) {
         return switch (state) {
             case OPENING, WAITING -> open(nowNanos);
-            case UP, DRAINING -> takeIfThereIsRoom(nowNanos);
+            case UP, DRAINING -> tryReceive(nowNanos);
             case LEAVING, GONE -> 0;
         };
     }
@@ -190,9 +190,9 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
      * Data for which there is no memory is lost, and nothing can follow it. So the link breaks, and the peer sends the
      * data again on another link.
      */
-    private int takeIfThereIsRoom(long nowNanos) {
+    private int tryReceive(long nowNanos) {
         try {
-            return take(nowNanos);
+            return receive(nowNanos);
         } catch (OutOfMemoryError e) {
             lose("no memory for incoming data: " + e.getMessage());
             return 1;
@@ -229,14 +229,14 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
         return 0;
     }
 
-    private int take(long nowNanos) {
+    private int receive(long nowNanos) {
         Image open = image;
         int messages = 0;
         long before = reads;
         while (open != null && messages < MESSAGES_PER_TURN && !isGone() && poll(open)) {
             messages++;
             reads++;
-            handUp();
+            deliverFrames();
         }
         if (reads != before) {
             dataAtNanos = nowNanos;
@@ -309,7 +309,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
         receiveBuffer.append(buffer, offset, length);
     }
 
-    private void handUp() {
+    private void deliverFrames() {
         int frames = 0;
         long bytes = receiveBuffer.available();
         if (bad) {
@@ -331,7 +331,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
         }
         int length = receiveBuffer.number();
         if (length < 0 || length > request.frameLimitBytes()) {
-            return special(length);
+            return onControlWord(length);
         }
         int whole = WireFormat.LENGTH_BYTES + length;
         if (available < whole) {
@@ -346,7 +346,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
         return true;
     }
 
-    private boolean special(int word) {
+    private boolean onControlWord(int word) {
         if (word != WireFormat.GOODBYE) {
             closeForBadInput("a frame of " + (word < 0 ? "negative length" : word + " bytes") + "; the limit is "
                     + request.frameLimitBytes());
@@ -395,9 +395,9 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
         if (subscription != null) {
             subscription.close();
         } else if (registration != 0) {
-            loop.client().giveUpReceiving(registration);
+            loop.client().cancelReceiving(registration);
         }
-        whenGone.run();
+        whenClosed.run();
     }
 
     @Override
@@ -406,7 +406,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
     }
 
     @Override
-    public void heard(ByteBuffer in) {
+    public void onData(ByteBuffer in) {
         while (in.hasRemaining() && !isGone()) {
             byte word = in.get();
             if (word == WireFormat.GOODBYE_ACK && state == State.LEAVING) {
@@ -418,7 +418,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
     }
 
     @Override
-    public void broke(String reason, boolean refused) {
+    public void disconnected(String reason, boolean refused) {
         if (state == State.UP) {
             why = reason;
             drain(loop.nowNanos());

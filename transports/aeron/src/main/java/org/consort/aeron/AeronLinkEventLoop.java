@@ -29,13 +29,13 @@ final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(AeronLinkEventLoop.class);
 
     /** The maximum number of the driver's duty cycles in a row before others are served. In each, it moves one datagram per socket. */
-    private static final int DRIVER_TURNS = 16;
+    private static final int DRIVER_CYCLES = 16;
 
     /** The maximum number of tasks in a row before the links are served again. */
     private static final int JOBS_PER_TURN = 256;
 
     /** The interval at which control connections are checked while there is work. */
-    private static final long CORDS_NANOS = 100_000;
+    private static final long CONTROL_POLL_NANOS = 100_000;
 
     private static final long REOPEN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long UNUSED_SLEEP_MILLIS = 500;
@@ -43,7 +43,7 @@ final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
     /** A group on this loop. */
     interface Part {
         /** Delivers what was received and sends what is queued. Returns the amount of work done. */
-        int turn(long nowNanos);
+        int doWork(long nowNanos);
 
         /** True if something is in progress that no bell announces. */
         boolean isBusy();
@@ -59,16 +59,16 @@ final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
     private final TimerQueue timers = new TimerQueue();
     private final List<Part> parts = new ArrayList<>();
     private final Consumer<SelectionKey> ready = key -> ((ControlConnection) key.attachment()).ready();
-    private List<Runnable> ends = new ArrayList<>();
-    private List<Runnable> endsBefore = new ArrayList<>();
+    private List<Runnable> endTasks = new ArrayList<>();
+    private List<Runnable> spareEndTasks = new ArrayList<>();
     private List<AeronOutboundLink> bells = new ArrayList<>();
-    private List<AeronOutboundLink> bellsBefore = new ArrayList<>();
+    private List<AeronOutboundLink> spareBells = new ArrayList<>();
     private volatile boolean stopping;
     private volatile boolean asleep;
     private volatile @Nullable Thread thread;
     private long nowNanos = System.nanoTime();
     private long workedAtNanos = nowNanos;
-    private long cordsAtNanos = nowNanos;
+    private long controlPollNanos = nowNanos;
     private boolean reopening;
 
     AeronLinkEventLoop(TransportContext context, String endpoint) {
@@ -117,11 +117,11 @@ final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
 
     @Override
     public void atEnd(Runnable end) {
-        ends.add(end);
+        endTasks.add(end);
     }
 
     /** Sends a bell on this link when its data is on its way. */
-    void ringSoon(AeronOutboundLink link) {
+    void scheduleBell(AeronOutboundLink link) {
         bells.add(link);
     }
 
@@ -147,21 +147,21 @@ final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
         thread = Thread.currentThread();
         try {
             while (!stopping) {
-                once();
+                runOnce();
             }
         } finally {
             end();
         }
     }
 
-    private void once() {
+    private void runOnce() {
         try {
             // An interrupt that a group left behind would close the driver's sockets.
             Thread.interrupted();
-            if (turn() > 0) {
+            if (doWork() > 0) {
                 workedAtNanos = nowNanos;
             } else {
-                rest();
+                idle();
             }
         } catch (RuntimeException | IOException | Error e) {
             context.counters().handlerErrors.increment();
@@ -179,22 +179,22 @@ final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
         }
     }
 
-    private int turn() throws IOException {
-        int work = turnDriver();
-        ring();
+    private int doWork() throws IOException {
+        int work = invokeDriver();
+        sendBells();
         nowNanos = System.nanoTime();
-        work += client.turn();
+        work += client.doWork();
         Optional<String> lost = client.lost();
         if (lost.isPresent()) {
             lose(lost.get());
         }
         for (int i = parts.size() - 1; i >= 0; i--) {
-            work += parts.get(i).turn(nowNanos);
+            work += parts.get(i).doWork(nowNanos);
         }
         work += runJobs();
         // Before the timers: an answer that came while the loop was blocked must not count as a timeout.
-        if (nowNanos - cordsAtNanos > CORDS_NANOS) {
-            cordsAtNanos = nowNanos;
+        if (nowNanos - controlPollNanos > CONTROL_POLL_NANOS) {
+            controlPollNanos = nowNanos;
             work += selector.selectNow(ready);
         }
         while (timers.fire(nowNanos)) {
@@ -204,10 +204,10 @@ final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
         return work;
     }
 
-    private int turnDriver() {
+    private int invokeDriver() {
         int turns = 0;
         try {
-            while (turns < DRIVER_TURNS && context.driver().turn() > 0) {
+            while (turns < DRIVER_CYCLES && context.driver().doWork() > 0) {
                 turns++;
             }
         } catch (IllegalStateException e) {
@@ -229,24 +229,24 @@ final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
     }
 
     private void finish() {
-        List<Runnable> now = ends;
-        ends = endsBefore;
-        endsBefore = now;
+        List<Runnable> now = endTasks;
+        endTasks = spareEndTasks;
+        spareEndTasks = now;
         for (int i = 0; i < now.size(); i++) {
             now.get(i).run();
         }
         now.clear();
     }
 
-    private void ring() {
+    private void sendBells() {
         if (bells.isEmpty()) {
             return;
         }
         List<AeronOutboundLink> now = bells;
-        bells = bellsBefore;
-        bellsBefore = now;
+        bells = spareBells;
+        spareBells = now;
         for (int i = 0; i < now.size(); i++) {
-            now.get(i).ring();
+            now.get(i).sendBell();
         }
         now.clear();
     }
@@ -281,7 +281,7 @@ final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
         }
     }
 
-    private void rest() throws IOException {
+    private void idle() throws IOException {
         switch (context.settings().pace().idleMode()) {
             case SPIN -> Thread.onSpinWait();
             case YIELD -> YieldingIdleStrategy.INSTANCE.idle();
@@ -320,9 +320,9 @@ final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
             events = selector.select(ready, millis);
         }
         asleep = false;
-        cordsAtNanos = System.nanoTime();
+        controlPollNanos = System.nanoTime();
         if (events > 0) {
-            workedAtNanos = cordsAtNanos;
+            workedAtNanos = controlPollNanos;
         }
         finish();
     }

@@ -77,7 +77,7 @@ final class AeronOutboundHandshake extends OutboundHandshake implements ControlC
             if (!isDone() && established(socket.getLocalAddress(), socket.getRemoteAddress())) {
                 // No larger than the link's datagrams: a path that carries those must not fail the handshake.
                 int datagramBytes = Math.max(
-                        DatagramSize.LEAST_BYTES, context.settings().media().mtuBytes());
+                        DatagramSize.MIN_BYTES, context.settings().media().mtuBytes());
                 sendRequest(socket.getLocalAddress(), datagramBytes - TCP_OVERHEAD_BYTES);
             }
         } catch (IOException e) {
@@ -86,12 +86,12 @@ final class AeronOutboundHandshake extends OutboundHandshake implements ControlC
     }
 
     @Override
-    public void heard(ByteBuffer in) {
+    public void onData(ByteBuffer in) {
         received(in);
     }
 
     @Override
-    public void broke(String why, boolean refused) {
+    public void disconnected(String why, boolean refused) {
         fail(
                 refused ? ConnectFailure.NOBODY : ConnectFailure.SILENT,
                 refused ? why : "it closed the connection without an answer: " + why);

@@ -24,7 +24,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
 
     private static final int ADMIN_TRIES = 3;
     /** After a silence of half the time for which an event loop stays awake, the other end may be asleep. */
-    private static final int BELL_PART = 2;
+    private static final int BELL_DIVISOR = 2;
 
     private enum State {
         OPENING,
@@ -61,7 +61,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
     private boolean dirty;
     private int frames;
     private long bytes;
-    private Runnable whenGone = () -> {};
+    private Runnable whenClosed = () -> {};
 
     AeronOutboundLink(ControlConnection control, LinkContext linkContext, Owner owner) {
         this.control = control;
@@ -83,7 +83,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
         deadlineNanos = System.nanoTime() + linkContext.context().handshakeNanos();
         try {
             Optional<String> lacking =
-                    linkContext.context().driver().lacks(1, settings.media().termBytes());
+                    linkContext.context().driver().spaceShortage(1, settings.media().termBytes());
             if (lacking.isPresent()) {
                 throw new AeronException(lacking.get());
             }
@@ -102,10 +102,10 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
     }
 
     /** Continues what is in progress. Returns the amount of work done. */
-    int turn(long nowNanos) {
+    int doWork(long nowNanos) {
         return switch (state) {
             case OPENING, CONNECTING -> open(nowNanos);
-            case UP, LEAVING -> goOn();
+            case UP, LEAVING -> continueSending();
             case GONE -> 0;
         };
     }
@@ -140,7 +140,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
         deadlineNanos = System.nanoTime() + linkContext.context().handshakeNanos();
     }
 
-    private int goOn() {
+    private int continueSending() {
         ExclusivePublication open = publication;
         if (open == null || !open.isConnected()) {
             breakUp("the peer no longer accepts data");
@@ -162,10 +162,10 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
         if (state == State.GONE) {
             return false;
         }
-        return stalled || state != State.UP || !hasLeft();
+        return stalled || state != State.UP || !isFullySent();
     }
 
-    private boolean hasLeft() {
+    private boolean isFullySent() {
         ExclusivePublication open = publication;
         return open == null || open.isClosed() || linkContext.loop().client().sent(sentCounter) >= open.position();
     }
@@ -186,7 +186,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
         while (!stalled && queue.size() + gatherer.left() >= payloadBytes) {
             if (claim(payloadBytes)) {
                 int first = queue.size();
-                queue.take(claim.buffer(), claim.offset(), first);
+                queue.append(claim.buffer(), claim.offset(), first);
                 gatherer.copy(claim.buffer(), claim.offset() + first, payloadBytes - first);
                 claim.commit();
             }
@@ -233,7 +233,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
         while (queue.size() > 0 && !stalled) {
             int count = Math.min(payloadBytes, queue.size());
             if (claim(count)) {
-                queue.take(claim.buffer(), claim.offset(), count);
+                queue.append(claim.buffer(), claim.offset(), count);
                 claim.commit();
             }
         }
@@ -242,14 +242,14 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
         frames = 0;
         bytes = 0;
         long now = linkContext.loop().nowNanos();
-        if (now - sentAtNanos > linkContext.context().awakeNanos() / BELL_PART) {
-            linkContext.loop().ringSoon(this);
+        if (now - sentAtNanos > linkContext.context().awakeNanos() / BELL_DIVISOR) {
+            linkContext.loop().scheduleBell(this);
         }
         sentAtNanos = now;
     }
 
     /** Wakes the other end, which may be asleep. */
-    void ring() {
+    void sendBell() {
         if (state == State.UP || state == State.LEAVING) {
             counters.bells.increment();
             control.send(WireFormat.BELL);
@@ -302,7 +302,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
             gone.run();
             return;
         }
-        whenGone = gone;
+        whenClosed = gone;
         state = State.LEAVING;
         queue.put(WireFormat.GOODBYE);
         flush();
@@ -323,9 +323,9 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
         if (open != null) {
             open.revoke();
         } else if (registration != 0) {
-            linkContext.loop().client().giveUpSending(registration);
+            linkContext.loop().client().cancelSending(registration);
         }
-        whenGone.run();
+        whenClosed.run();
     }
 
     boolean isGone() {
@@ -338,7 +338,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
     }
 
     @Override
-    public void heard(ByteBuffer in) {
+    public void onData(ByteBuffer in) {
         while (in.hasRemaining() && state != State.GONE) {
             byte word = in.get();
             if (word == WireFormat.PROGRESS) {
@@ -355,7 +355,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
     }
 
     @Override
-    public void broke(String why, boolean refused) {
+    public void disconnected(String why, boolean refused) {
         breakUp(why);
     }
 }

@@ -49,8 +49,8 @@ record AeronSettings(LinkSettings links, Driver media, Pace pace, Limits limits)
     /** The timeout for each step of opening a link. */
     private static final int HANDSHAKE_MILLIS = 1500;
 
-    static final int LEAST_TERM_BYTES = 64 * 1024;
-    static final int MOST_TERM_BYTES = 64 << 20;
+    static final int MIN_TERM_BYTES = 64 * 1024;
+    static final int MAX_TERM_BYTES = 64 << 20;
     private static final int MIB = 1 << 20;
     private static final List<String> KNOWN = LinkSettings.with(List.of(
             "driver",
@@ -88,16 +88,16 @@ record AeronSettings(LinkSettings links, Driver media, Pace pace, Limits limits)
                     "transport aeron: setting 'driver' is 'external'; set 'directory' to the "
                             + "folder of that driver, its aeron.dir");
         }
-        int term = (int) settings.number("term.bytes", 2 * MIB, LEAST_TERM_BYTES, MOST_TERM_BYTES);
+        int term = (int) settings.number("term.bytes", 2 * MIB, MIN_TERM_BYTES, MAX_TERM_BYTES);
         if (Integer.bitCount(term) != 1) {
             throw new IllegalArgumentException("transport aeron: setting 'term.bytes' is '" + term
                     + "'; it must be a power of two, for example " + Integer.highestOneBit(term));
         }
-        int mtu = (int) settings.number("mtu.bytes", 0, 0, DatagramSize.MOST_BYTES);
-        if (mtu != 0 && (mtu < DatagramSize.LEAST_BYTES || mtu % 32 != 0 || mtu > term / 2)) {
+        int mtu = (int) settings.number("mtu.bytes", 0, 0, DatagramSize.MAX_BYTES);
+        if (mtu != 0 && (mtu < DatagramSize.MIN_BYTES || mtu % 32 != 0 || mtu > term / 2)) {
             throw new IllegalArgumentException(
                     "transport aeron: setting 'mtu.bytes' is '" + mtu + "'; it must be 0, or a "
-                            + "multiple of 32 from " + DatagramSize.LEAST_BYTES + " to " + DatagramSize.MOST_BYTES
+                            + "multiple of 32 from " + DatagramSize.MIN_BYTES + " to " + DatagramSize.MAX_BYTES
                             + " that is at most half of 'term.bytes'");
         }
         return new Driver(mode, directory, term, mtu, (int) settings.number("silence.ms", 10_000, 1000, 600_000));

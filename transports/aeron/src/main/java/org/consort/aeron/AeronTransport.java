@@ -82,9 +82,9 @@ final class AeronTransport implements Transport {
     @Override
     public Channel open(ChannelRequest request, ChannelHandler handler) {
         return channels.open(request, address, () -> {
-            AeronLinkEventLoop loop = loops.take();
+            AeronLinkEventLoop loop = loops.acquire();
             AeronChannel channel = new AeronChannel(request, handler, context, loops, loop, listening);
-            channel.gone().thenRun(() -> loops.giveBack(loop));
+            channel.gone().thenRun(() -> loops.release(loop));
             return channel;
         });
     }
@@ -94,7 +94,7 @@ final class AeronTransport implements Transport {
         Map<String, String> all = new TreeMap<>(context.counters().read());
         all.put("address", address);
         all.put("groups", String.valueOf(channels.count()));
-        context.driver().tell(all);
+        context.driver().addStatistics(all);
         return all;
     }
 
@@ -105,7 +105,7 @@ final class AeronTransport implements Transport {
 
     @Override
     public void close() {
-        if (loops.onOne() || listener.isCurrent()) {
+        if (loops.inEventLoop() || listener.isCurrent()) {
             throw new IllegalStateException(
                     "a transport cannot be closed from one of its own threads: close it from another thread");
         }

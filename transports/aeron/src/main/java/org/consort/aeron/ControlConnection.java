@@ -31,10 +31,10 @@ final class ControlConnection {
         void connected();
 
         /** Bytes were received, from the buffer's position to its limit. Bytes that are not read are passed again, with those that follow. */
-        void heard(ByteBuffer in);
+        void onData(ByteBuffer in);
 
         /** The connection broke, at the other end or in between. It is closed, and no further call follows. */
-        void broke(String why, boolean refused);
+        void disconnected(String why, boolean refused);
     }
 
     private final SocketChannel socket;
@@ -119,7 +119,7 @@ final class ControlConnection {
             return;
         }
         in.flip();
-        listener.heard(in);
+        listener.onData(in);
         in.compact();
     }
 
@@ -127,7 +127,7 @@ final class ControlConnection {
         Listener listener = owner;
         close();
         if (listener != null) {
-            listener.broke(why, refused);
+            listener.disconnected(why, refused);
         }
     }
 

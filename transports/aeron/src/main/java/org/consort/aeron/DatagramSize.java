@@ -11,8 +11,8 @@ import org.agrona.DirectBuffer;
 /** Decides how large datagrams are: large on loopback, so that there are few of them, and on a network so small that none is fragmented. */
 final class DatagramSize {
 
-    static final int LEAST_BYTES = 1408;
-    static final int MOST_BYTES = 65_504;
+    static final int MIN_BYTES = 1408;
+    static final int MAX_BYTES = 65_504;
     /** The length of Aeron's header before each message. */
     static final int HEADER_BYTES = 32;
 
@@ -23,7 +23,7 @@ final class DatagramSize {
 
     /** The size of datagrams to this address. */
     static int bytesTo(InetAddress peer, AeronSettings.Driver media) {
-        int most = Math.min(MOST_BYTES, media.termBytes() / 2) / HEADER_BYTES * HEADER_BYTES;
+        int most = Math.min(MAX_BYTES, media.termBytes() / 2) / HEADER_BYTES * HEADER_BYTES;
         int wanted = media.mtuBytes() > 0 ? media.mtuBytes() : fitting(peer);
         return Math.min(most, wanted);
     }
@@ -35,9 +35,9 @@ final class DatagramSize {
             }
         } catch (SocketException e) {
             // The address counts as one of another machine: smaller datagrams fit everywhere.
-            return LEAST_BYTES;
+            return MIN_BYTES;
         }
-        return LEAST_BYTES;
+        return MIN_BYTES;
     }
 
     /**
@@ -52,7 +52,7 @@ final class DatagramSize {
             if (claimed == 0) {
                 return length == HEADER_BYTES;
             }
-            int most = type == HeaderFlyweight.HDR_TYPE_PAD ? AeronSettings.MOST_TERM_BYTES : length - at;
+            int most = type == HeaderFlyweight.HDR_TYPE_PAD ? AeronSettings.MAX_TERM_BYTES : length - at;
             if (claimed < HEADER_BYTES || claimed > most) {
                 return false;
             }
@@ -63,6 +63,6 @@ final class DatagramSize {
 
     /** The size of datagrams for a network whose packets have this size. */
     static int within(int packetBytes) {
-        return Math.max(LEAST_BYTES, (packetBytes - IP_BYTES) / HEADER_BYTES * HEADER_BYTES);
+        return Math.max(MIN_BYTES, (packetBytes - IP_BYTES) / HEADER_BYTES * HEADER_BYTES);
     }
 }

@@ -21,8 +21,8 @@ final class DriverContexts {
     private static final int SOCKET_BYTES = 4 << 20;
     private static final int COUNTER_BYTES = 1 << 20;
     private static final long TIMER_MILLIS = 50;
-    private static final long PARK_LEAST_NANOS = 1_000;
-    private static final long PARK_MOST_NANOS = 1_000_000;
+    private static final long PARK_MIN_NANOS = 1_000;
+    private static final long PARK_MAX_NANOS = 1_000_000;
 
     private DriverContexts() {}
 
@@ -33,19 +33,19 @@ final class DriverContexts {
         RateLimitedLog errors = new RateLimitedLog(LOG);
         int buffer = granted();
         int window = Math.min(buffer, settings.termBytes() / 2);
-        int mtu = Math.min(DatagramSize.MOST_BYTES, window / DatagramSize.HEADER_BYTES * DatagramSize.HEADER_BYTES);
+        int mtu = Math.min(DatagramSize.MAX_BYTES, window / DatagramSize.HEADER_BYTES * DatagramSize.HEADER_BYTES);
         return new MediaDriver.Context()
                 .aeronDirectoryName(directory)
                 .dirDeleteOnStart(true)
                 .dirDeleteOnShutdown(true)
                 .warnIfDirectoryExists(false)
                 .threadingMode(settings.mode() == DriverMode.INVOKED ? ThreadingMode.INVOKER : ThreadingMode.SHARED)
-                .sharedIdleStrategy(new BackoffIdleStrategy(10, 20, PARK_LEAST_NANOS, PARK_MOST_NANOS))
+                .sharedIdleStrategy(new BackoffIdleStrategy(10, 20, PARK_MIN_NANOS, PARK_MAX_NANOS))
                 .asyncExecutorEnabled(false)
                 .termBufferSparseFile(false)
                 .performStorageChecks(driverDirectory.isMountKnown())
                 .publicationTermBufferLength(settings.termBytes())
-                .mtuLength(Math.max(DatagramSize.LEAST_BYTES, mtu))
+                .mtuLength(Math.max(DatagramSize.MIN_BYTES, mtu))
                 .socketSndbufLength(buffer)
                 .socketRcvbufLength(buffer)
                 .initialWindowLength(window)
@@ -59,7 +59,7 @@ final class DriverContexts {
                 .driverTimeoutMs(settings.silenceMillis())
                 .receiveChannelEndpointSupplier((channel, dispatcher, status, context) -> new SetupFrameFilter(
                         new SetupFrameFilter.DriverParts(channel, dispatcher, status, context),
-                        AeronSettings.MOST_TERM_BYTES,
+                        AeronSettings.MAX_TERM_BYTES,
                         counters))
                 .errorHandler(
                         error -> errors.warn("error in the media driver: " + NetworkErrors.describe(error), directory));

@@ -34,10 +34,10 @@ final class EmbeddedDriver implements AutoCloseable {
     private final long limitBytes;
     private final int port;
     private final AeronCounters counters;
-    private final AtomicBoolean turning = new AtomicBoolean();
+    private final AtomicBoolean invoking = new AtomicBoolean();
     private volatile @Nullable Running running;
     private volatile int generation;
-    private volatile long turnedAtNanos;
+    private volatile long invokedAtNanos;
     private boolean closed;
 
     /** A driver that runs in this process. */
@@ -122,15 +122,15 @@ final class EmbeddedDriver implements AutoCloseable {
     }
 
     /** True if clients can connect to the driver. An embedded one that failed is started again first. */
-    boolean isThere() {
+    boolean isAvailable() {
         if (settings.mode() != DriverMode.EXTERNAL) {
-            return running != null || revived();
+            return running != null || restartIfFailed();
         }
         Path folder = Path.of(settings.directory());
         return CommonContext.isDriverActive(folder.toFile(), settings.silenceMillis(), text -> LOG.debug("{}", text));
     }
 
-    private synchronized boolean revived() {
+    private synchronized boolean restartIfFailed() {
         if (running == null && !closed) {
             running = launch();
         }
@@ -138,8 +138,8 @@ final class EmbeddedDriver implements AutoCloseable {
     }
 
     /** Runs one duty cycle of the driver, unless another thread is doing so or the driver runs by itself. Returns the amount of work done. */
-    int turn() {
-        if (!isInvoked() || !turning.compareAndSet(false, true)) {
+    int doWork() {
+        if (!isInvoked() || !invoking.compareAndSet(false, true)) {
             return 0;
         }
         try {
@@ -147,7 +147,7 @@ final class EmbeddedDriver implements AutoCloseable {
             if (now == null || now.invoker().isEmpty()) {
                 return 0;
             }
-            turnedAtNanos = System.nanoTime();
+            invokedAtNanos = System.nanoTime();
             AgentInvoker invoker = now.invoker().get();
             int work = invoker.invoke();
             if (!invoker.isRunning()) {
@@ -155,14 +155,14 @@ final class EmbeddedDriver implements AutoCloseable {
             }
             return work;
         } finally {
-            turning.set(false);
+            invoking.set(false);
         }
     }
 
     /** Runs one duty cycle if nobody has done so for this long: the event loops may all be busy with their groups. */
     void invokeIfIdle(long nanos) {
-        if (isInvoked() && System.nanoTime() - turnedAtNanos > nanos) {
-            turn();
+        if (isInvoked() && System.nanoTime() - invokedAtNanos > nanos) {
+            doWork();
         }
     }
 
@@ -178,7 +178,7 @@ final class EmbeddedDriver implements AutoCloseable {
     }
 
     /** Why there is no room for this many additional logs of this size; empty if there is. */
-    Optional<String> lacks(int logs, int termBytes) {
+    Optional<String> spaceShortage(int logs, int termBytes) {
         if (settings.mode() == DriverMode.EXTERNAL) {
             return Optional.empty();
         }
@@ -198,7 +198,7 @@ final class EmbeddedDriver implements AutoCloseable {
     }
 
     /** Adds the driver's counters and the size of its files. */
-    synchronized void tell(Map<String, String> into) {
+    synchronized void addStatistics(Map<String, String> into) {
         into.put("driver", settings.mode().name().toLowerCase(Locale.ROOT));
         into.put("driver.directory", directory());
         Running now = running;
@@ -227,7 +227,7 @@ final class EmbeddedDriver implements AutoCloseable {
     }
 
     private void end() {
-        while (!turning.compareAndSet(false, true)) {
+        while (!invoking.compareAndSet(false, true)) {
             Thread.onSpinWait();
         }
         try {
@@ -238,7 +238,7 @@ final class EmbeddedDriver implements AutoCloseable {
                 last.directory().close();
             }
         } finally {
-            turning.set(false);
+            invoking.set(false);
         }
     }
 }

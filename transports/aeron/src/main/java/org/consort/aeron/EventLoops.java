@@ -28,7 +28,7 @@ final class EventLoops {
     }
 
     /** An event loop without groups, which is started if the setting allows one more; otherwise the one with the fewest groups. */
-    synchronized AeronLinkEventLoop take() {
+    synchronized AeronLinkEventLoop acquire() {
         AeronLinkEventLoop best = null;
         for (AeronLinkEventLoop loop : loops) {
             if (best == null || load(loop) < load(best)) {
@@ -57,7 +57,7 @@ final class EventLoops {
         return made;
     }
 
-    synchronized void giveBack(AeronLinkEventLoop loop) {
+    synchronized void release(AeronLinkEventLoop loop) {
         groups.merge(loop, -1, Integer::sum);
     }
 
@@ -68,7 +68,7 @@ final class EventLoops {
     }
 
     /** True if the caller is on one of these threads. */
-    synchronized boolean onOne() {
+    synchronized boolean inEventLoop() {
         return threads.contains(Thread.currentThread());
     }
 

@@ -57,34 +57,34 @@ final class ReceiveBuffer {
 
     /** Appends a copy of these bytes. */
     void append(DirectBuffer from, int offset, int length) {
-        ByteBuffer bytes = room(length).bytes();
+        ByteBuffer bytes = ensureCapacity(length).bytes();
         from.getBytes(offset, bytes, end, length);
         end += length;
     }
 
-    private Slab room(int length) {
+    private Slab ensureCapacity(int length) {
         Slab current = slab;
         int partial = available();
         if (current == null) {
-            return roll(null, Math.max(buffers.usualBytes(), length));
+            return roll(null, Math.max(buffers.defaultBytes(), length));
         }
         int capacity = current.bytes().capacity();
-        if (partial == 0 && current.holders() == 1 && capacity == buffers.usualBytes()) {
+        if (partial == 0 && current.holders() == 1 && capacity == buffers.defaultBytes()) {
             start = 0;
             end = 0;
         }
         // A frame far larger than usual gets its memory as it arrives: a length alone is only a claim.
-        int growth = Math.max(4 * buffers.usualBytes(), 2 * (partial + length));
+        int growth = Math.max(4 * buffers.defaultBytes(), 2 * (partial + length));
         int whole = Math.max(partial + length, Math.min(frameBytes, growth));
         if (capacity - start >= whole && capacity - end >= length) {
             return current;
         }
-        return roll(current, Math.max(buffers.usualBytes(), whole));
+        return roll(current, Math.max(buffers.defaultBytes(), whole));
     }
 
     private Slab roll(@Nullable Slab current, int capacity) {
         int partial = available();
-        Slab next = buffers.take(capacity);
+        Slab next = buffers.acquire(capacity);
         if (current != null) {
             next.bytes().put(0, current.bytes(), start, partial);
             current.release();
@@ -99,7 +99,7 @@ final class ReceiveBuffer {
     void releaseSlabs() {
         Slab current = slab;
         if (current != null && current.holders() > 1) {
-            roll(current, Math.max(buffers.usualBytes(), available()));
+            roll(current, Math.max(buffers.defaultBytes(), available()));
         }
     }
 

@@ -12,34 +12,34 @@ final class ReceiveBuffers {
 
     private static final int KEPT = 32;
 
-    private final int usualBytes;
+    private final int defaultBytes;
     private final LongAdder taken;
     private final Queue<ByteBuffer> free = new ConcurrentLinkedQueue<>();
     private final AtomicInteger count = new AtomicInteger();
 
-    ReceiveBuffers(int usualBytes, LongAdder taken) {
-        this.usualBytes = usualBytes;
+    ReceiveBuffers(int defaultBytes, LongAdder taken) {
+        this.defaultBytes = defaultBytes;
         this.taken = taken;
     }
 
-    int usualBytes() {
-        return usualBytes;
+    int defaultBytes() {
+        return defaultBytes;
     }
 
     /** Returns a slab of this size that is held once. */
-    Slab take(int bytes) {
-        ByteBuffer again = bytes == usualBytes ? free.poll() : null;
+    Slab acquire(int bytes) {
+        ByteBuffer again = bytes == defaultBytes ? free.poll() : null;
         if (again != null) {
             count.decrementAndGet();
-            return Slab.of(again, this::give);
+            return Slab.of(again, this::recycle);
         }
         taken.increment();
-        return bytes == usualBytes
-                ? Slab.of(ByteBuffer.allocateDirect(bytes), this::give)
+        return bytes == defaultBytes
+                ? Slab.of(ByteBuffer.allocateDirect(bytes), this::recycle)
                 : Slab.of(ByteBuffer.allocateDirect(bytes));
     }
 
-    private void give(ByteBuffer bytes) {
+    private void recycle(ByteBuffer bytes) {
         if (count.incrementAndGet() <= KEPT) {
             free.add(bytes);
         } else {

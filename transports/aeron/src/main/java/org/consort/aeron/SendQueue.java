@@ -7,9 +7,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** The bytes that wait to be written to a link's log, in their order: the small frames of a burst, and data for which the log has no room. */
 final class SendQueue {
 
-    private static final int USUAL_BYTES = 128 * 1024;
+    private static final int DEFAULT_BYTES = 128 * 1024;
 
-    private byte[] memory = new byte[USUAL_BYTES];
+    private byte[] memory = new byte[DEFAULT_BYTES];
     private final UnsafeBuffer view = new UnsafeBuffer(memory);
     private int start;
     private int end;
@@ -20,19 +20,19 @@ final class SendQueue {
 
     /** Appends the next bytes of the frame that is being gathered. */
     void put(FrameGatherer from, int count) {
-        room(count);
+        ensureCapacity(count);
         from.copy(view, end, count);
         end += count;
     }
 
     void put(int number) {
-        room(Integer.BYTES);
+        ensureCapacity(Integer.BYTES);
         view.putInt(end, number, ByteOrder.LITTLE_ENDIAN);
         end += Integer.BYTES;
     }
 
     /** Moves the first bytes to that buffer. */
-    void take(MutableDirectBuffer to, int at, int count) {
+    void append(MutableDirectBuffer to, int at, int count) {
         to.putBytes(at, view, start, count);
         start += count;
         if (start == end) {
@@ -44,12 +44,12 @@ final class SendQueue {
     void clear() {
         start = 0;
         end = 0;
-        if (memory.length > USUAL_BYTES) {
-            move(USUAL_BYTES);
+        if (memory.length > DEFAULT_BYTES) {
+            move(DEFAULT_BYTES);
         }
     }
 
-    private void room(int count) {
+    private void ensureCapacity(int count) {
         if (memory.length - end >= count) {
             return;
         }

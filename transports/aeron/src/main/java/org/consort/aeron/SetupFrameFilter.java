@@ -16,16 +16,16 @@ import org.agrona.concurrent.status.AtomicCounter;
  */
 final class SetupFrameFilter extends ReceiveChannelEndpoint {
 
-    private final int mostTermBytes;
+    private final int maxTermBytes;
     private final AeronCounters counters;
 
     /** What the filter needs from Aeron. */
     record DriverParts(
             UdpChannel channel, DataPacketDispatcher dispatcher, AtomicCounter status, MediaDriver.Context context) {}
 
-    SetupFrameFilter(DriverParts parts, int mostTermBytes, AeronCounters counters) {
+    SetupFrameFilter(DriverParts parts, int maxTermBytes, AeronCounters counters) {
         super(parts.channel(), parts.dispatcher(), parts.status(), parts.context());
-        this.mostTermBytes = mostTermBytes;
+        this.maxTermBytes = maxTermBytes;
         this.counters = counters;
     }
 
@@ -33,7 +33,7 @@ final class SetupFrameFilter extends ReceiveChannelEndpoint {
     public void onSetupMessage(
             SetupFlyweight header, UnsafeBuffer buffer, int length, InetSocketAddress from, int transportIndex) {
         int term = header.termLength();
-        if (length < SetupFlyweight.HEADER_LENGTH || term > mostTermBytes || term < AeronSettings.LEAST_TERM_BYTES) {
+        if (length < SetupFlyweight.HEADER_LENGTH || term > maxTermBytes || term < AeronSettings.MIN_TERM_BYTES) {
             counters.badSetups.increment();
             return;
         }

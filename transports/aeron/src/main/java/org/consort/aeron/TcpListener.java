@@ -30,10 +30,10 @@ final class TcpListener implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(TcpListener.class);
     private static final int BACKLOG = 1024;
     /** The maximum number of connections with an incomplete handshake. */
-    private static final int UNKNOWN_LIMIT = 512;
+    private static final int PENDING_HANDSHAKE_LIMIT = 512;
 
     private static final int PORT_TRIES = 20;
-    private static final long LOOK_MILLIS = 20;
+    private static final long POLL_MILLIS = 20;
     private static final long FORGOTTEN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long IDLE_MILLIS = 250;
     private static final long END_MILLIS = 2000;
@@ -111,9 +111,9 @@ final class TcpListener implements Runnable {
         TransportContext shared = java.util.Objects.requireNonNull(context);
         while (!stopping) {
             try {
-                boolean looks = shared.driver().isInvoked() || !handshakes.isEmpty();
-                selector.select(ready, looks ? LOOK_MILLIS : IDLE_MILLIS);
-                tend(shared);
+                boolean polls = shared.driver().isInvoked() || !handshakes.isEmpty();
+                selector.select(ready, polls ? POLL_MILLIS : IDLE_MILLIS);
+                runHousekeeping(shared);
             } catch (IOException | RuntimeException | Error e) {
                 LOG.warn(
                         "CONSORT-A101 transport=aeron a connection at {} failed: {}",
@@ -124,14 +124,14 @@ final class TcpListener implements Runnable {
         handshakes.forEach(AeronInboundHandshake::close);
     }
 
-    private void tend(TransportContext shared) {
+    private void runHousekeeping(TransportContext shared) {
         long now = System.nanoTime();
         for (int i = handshakes.size() - 1; i >= 0; i--) {
             AeronInboundHandshake handshake = handshakes.get(i);
-            handshake.judge(now);
+            handshake.checkTimeout(now);
             if (handshake.isDone()) {
                 handshakes.remove(i);
-                handshake.goOn();
+                handshake.handOver();
             }
         }
         shared.driver().invokeIfIdle(FORGOTTEN_NANOS);
@@ -155,9 +155,9 @@ final class TcpListener implements Runnable {
     private void receive(SocketChannel socket) throws IOException {
         TransportContext shared = java.util.Objects.requireNonNull(context);
         String address = String.valueOf(socket.getRemoteAddress());
-        if (handshakes.size() >= UNKNOWN_LIMIT) {
+        if (handshakes.size() >= PENDING_HANDSHAKE_LIMIT) {
             // A member needs some milliseconds. If this refused new connections, silent ones could keep it out.
-            handshakes.stream().filter(each -> !each.isDone()).findFirst().ifPresent(AeronInboundHandshake::makeRoom);
+            handshakes.stream().filter(each -> !each.isDone()).findFirst().ifPresent(AeronInboundHandshake::evict);
         }
         ControlConnection control = new ControlConnection(socket);
         AeronInboundHandshake handshake = new AeronInboundHandshake(control, shared, address);

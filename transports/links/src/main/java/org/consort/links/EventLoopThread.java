@@ -47,7 +47,7 @@ final class EventLoopThread implements GroupThread {
         }
         loop.execute(() -> {
             work.run(task);
-            touched();
+            scheduleBurstEnd();
         });
     }
 
@@ -82,7 +82,7 @@ final class EventLoopThread implements GroupThread {
     }
 
     /** Must be called after any work for the group. Calls {@link Work#burstEnd} once, at the end of the loop's iteration. */
-    void touched() {
+    void scheduleBurstEnd() {
         if (!burstOpen) {
             burstOpen = true;
             loop.atEnd(endBurst);
@@ -100,10 +100,10 @@ final class EventLoopThread implements GroupThread {
             timer.cancel();
         }
         armedAtNanos = wakeAtNanos;
-        timer = loop.schedule(this::ring, wakeAtNanos - nowNanos());
+        timer = loop.schedule(this::onTimer, wakeAtNanos - nowNanos());
     }
 
-    private void ring() {
+    private void onTimer() {
         timer = null;
         if (wakeAtNanos == Long.MAX_VALUE) {
             return;
@@ -115,6 +115,6 @@ final class EventLoopThread implements GroupThread {
         }
         wakeAtNanos = Long.MAX_VALUE;
         work.deadline(now);
-        touched();
+        scheduleBurstEnd();
     }
 }

@@ -14,13 +14,13 @@ final class GoodbyeRound {
     private final List<OutboundLink> outbound = new ArrayList<>();
     private final List<InboundLink> inbound = new ArrayList<>();
     private final LinkEventLoop loop;
-    private final int boundMillis;
+    private final int timeoutMillis;
     private Runnable done = () -> {};
     private int waiting;
 
-    GoodbyeRound(Collection<LinkPeer> peers, int boundMillis, LinkEventLoop loop) {
+    GoodbyeRound(Collection<LinkPeer> peers, int timeoutMillis, LinkEventLoop loop) {
         this.loop = loop;
-        this.boundMillis = boundMillis;
+        this.timeoutMillis = timeoutMillis;
         for (LinkPeer peer : peers) {
             InboundLink in = peer.inbound();
             if (in != null) {
@@ -37,15 +37,15 @@ final class GoodbyeRound {
     void whenDone(Runnable next) {
         done = next;
         waiting = 1 + outbound.size() + inbound.size();
-        outbound.forEach(link -> link.sendGoodbye(this::oneLess));
-        inbound.forEach(link -> link.sendGoodbye(this::oneLess));
+        outbound.forEach(link -> link.sendGoodbye(this::countDown));
+        inbound.forEach(link -> link.sendGoodbye(this::countDown));
         if (waiting > 1) {
-            loop.schedule(this::giveUp, TimeUnit.MILLISECONDS.toNanos(boundMillis));
+            loop.schedule(this::giveUp, TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
         }
-        oneLess();
+        countDown();
     }
 
-    private void oneLess() {
+    private void countDown() {
         if (--waiting == 0) {
             done.run();
         }

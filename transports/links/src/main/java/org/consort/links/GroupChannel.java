@@ -26,7 +26,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
     private final ChannelRequest request;
     private final ChannelContext context;
     private final EventLoopThread thread;
-    private final GuardedHandler up;
+    private final GuardedHandler guardedHandler;
     private final LinkPeer.Shared shared;
     private final CrashReportQueue reports;
     private final Map<MemberId, LinkPeer> peers = new HashMap<>();
@@ -49,21 +49,21 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
         this.request = request;
         this.context = context;
         this.thread = new EventLoopThread(context.loop(), new Work());
-        this.up = new GuardedHandler(request.group(), handler, context.counters());
+        this.guardedHandler = new GuardedHandler(request.group(), handler, context.counters());
         this.shared = new LinkPeer.Shared(
                 context.settings().transport(),
                 request.group(),
                 context.settings().crashEvidence(),
-                up,
+                guardedHandler,
                 thread);
-        this.reports = new CrashReportQueue(thread, context.loop(), up);
+        this.reports = new CrashReportQueue(thread, context.loop(), guardedHandler);
     }
 
     /** What the thread runs for this channel. */
     private final class Work implements EventLoopThread.Work {
         @Override
         public void run(Runnable task) {
-            up.guard(task);
+            guardedHandler.guard(task);
         }
 
         @Override
@@ -73,12 +73,12 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
 
         @Override
         public void deadline(long nowNanos) {
-            up.deadline(nowNanos);
+            guardedHandler.deadline(nowNanos);
         }
 
         @Override
         public void abandon() {
-            context.channels().abandon(GroupChannel.this).forEach(lost -> lost.up.threadLost());
+            context.channels().abandon(GroupChannel.this).forEach(lost -> lost.guardedHandler.threadLost());
         }
     }
 
@@ -111,7 +111,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
     final void begin() {
         thread.execute(() -> {
             beginning();
-            up.opened(this);
+            guardedHandler.opened(this);
         });
     }
 
@@ -141,7 +141,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
 
     /** Must be called after any work for the group: its burst ends with the loop's iteration. */
     protected final void touched() {
-        thread.touched();
+        thread.scheduleBurstEnd();
     }
 
     /** True once the channel is closing: no new link may start. */
@@ -169,7 +169,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
         peer.dialWith(reconnector);
         if (stood) {
             loop().execute(() -> {
-                up.linkDown(id, "the member has a new address, " + to);
+                guardedHandler.linkDown(id, "the member has a new address, " + to);
                 touched();
             });
         }
@@ -211,14 +211,14 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
         public void met(DialAttempt.DialedConnection connection, MemberId who) {
             greetings.remove(attempt);
             connection.part();
-            up.greeted(to, who);
+            guardedHandler.greeted(to, who);
             touched();
         }
 
         @Override
         public void failed(ConnectFailure refusal, Optional<MemberId> who, String why) {
             greetings.remove(attempt);
-            up.refused(to, refusal, why);
+            guardedHandler.refused(to, refusal, why);
             touched();
         }
     }
@@ -240,7 +240,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
     }
 
     private void forget(LinkPeer peer) {
-        if (peer.forgettable()) {
+        if (peer.isUnused()) {
             peers.remove(peer.id());
         }
     }
@@ -326,7 +326,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
             return gone;
         }
         closed = true;
-        up.mute();
+        guardedHandler.mute();
         context.channels().leave(this);
         flush();
         greetings.forEach(DialAttempt::cancel);
@@ -355,12 +355,12 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
 
     @Override
     public final void frame(MemberId from, Slab slab, int offset, int length) {
-        up.frame(from, slab, offset, length);
+        guardedHandler.frame(from, slab, offset, length);
     }
 
     @Override
     public final void burstEnd() {
-        up.burstEnd();
+        guardedHandler.burstEnd();
         flush();
     }
 
@@ -369,7 +369,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
         context.counters().goodbyes.increment();
         LinkPeer peer = peers.get(link.from());
         if (peer != null) {
-            peer.heardGoodbye();
+            peer.onGoodbye();
         }
     }
 

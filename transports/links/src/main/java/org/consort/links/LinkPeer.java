@@ -21,13 +21,13 @@ import org.slf4j.LoggerFactory;
  */
 final class LinkPeer implements Reconnector.Owner {
 
-    private static final int MOST_REASONS = 4;
+    private static final int MAX_REASONS = 4;
     private static final Logger LOG = LoggerFactory.getLogger(LinkPeer.class);
 
     private final MemberId id;
     private final Shared shared;
-    private final GuardedHandler up;
-    private final Set<CrashEvidence> told = EnumSet.noneOf(CrashEvidence.class);
+    private final GuardedHandler handler;
+    private final Set<CrashEvidence> reportedEvidence = EnumSet.noneOf(CrashEvidence.class);
     private @Nullable Reconnector reconnector;
     private @Nullable InboundLink inbound;
     private @Nullable OutboundLink outbound;
@@ -35,17 +35,17 @@ final class LinkPeer implements Reconnector.Owner {
     /** The first few reasons why attempts have failed since the last link. Each is logged. */
     private final Set<String> reasons = new HashSet<>();
 
-    private boolean stood;
+    private boolean wasConnected;
     private boolean goodbye;
-    private long readsWhenSucceeded = -1;
+    private long readsWhenSuperseded = -1;
 
     /** What all peers of one group share. */
-    record Shared(String transport, String group, boolean crashEvidence, GuardedHandler up, EventLoopThread thread) {}
+    record Shared(String transport, String group, boolean crashEvidence, GuardedHandler handler, EventLoopThread thread) {}
 
     LinkPeer(MemberId id, Shared shared) {
         this.id = id;
         this.shared = shared;
-        this.up = shared.up();
+        this.handler = shared.handler();
     }
 
     MemberId id() {
@@ -70,7 +70,7 @@ final class LinkPeer implements Reconnector.Owner {
     }
 
     /** True if this peer can be removed: it is not dialled, and there is no link from it. */
-    boolean forgettable() {
+    boolean isUnused() {
         return reconnector == null && inbound == null;
     }
 
@@ -104,9 +104,9 @@ final class LinkPeer implements Reconnector.Owner {
     }
 
     private void established() {
-        stood = true;
+        wasConnected = true;
         goodbye = false;
-        told.clear();
+        reportedEvidence.clear();
     }
 
     @Override
@@ -116,28 +116,28 @@ final class LinkPeer implements Reconnector.Owner {
         reasons.clear();
         outbound = link;
         link.exchange().ifPresent(exchange -> exchange.established(id));
-        up.linkUp(id);
-        shared.thread().touched();
+        handler.linkUp(id);
+        shared.thread().scheduleBurstEnd();
     }
 
     @Override
     public void down(String why, boolean saidGoodbye) {
         outbound = null;
         goodbye |= saidGoodbye;
-        up.linkDown(id, why);
-        shared.thread().touched();
+        handler.linkDown(id, why);
+        shared.thread().scheduleBurstEnd();
     }
 
     @Override
     public void writable() {
-        up.writable(id);
-        shared.thread().touched();
+        handler.writable(id);
+        shared.thread().scheduleBurstEnd();
     }
 
     @Override
     public void refused(ConnectFailure refusal, Optional<MemberId> who, String why) {
-        judge(refusal, who);
-        boolean isNew = reasons.size() < MOST_REASONS && reasons.add(why);
+        checkCrashEvidence(refusal, who);
+        boolean isNew = reasons.size() < MAX_REASONS && reasons.add(why);
         if (isNew || refusal != lastRefusal) {
             lastRefusal = refusal;
             String address = reconnector == null ? "" : reconnector.address();
@@ -149,18 +149,18 @@ final class LinkPeer implements Reconnector.Owner {
                     address,
                     refusal,
                     why);
-            up.refused(address, refusal, why);
+            handler.refused(address, refusal, why);
         }
-        shared.thread().touched();
+        shared.thread().scheduleBurstEnd();
     }
 
-    private void judge(ConnectFailure refusal, Optional<MemberId> who) {
+    private void checkCrashEvidence(ConnectFailure refusal, Optional<MemberId> who) {
         if (!shared.crashEvidence()) {
             return;
         }
         if (who.isPresent() && who.get().succeeds(id)) {
-            succeeded();
-        } else if (!goodbye && refusal == ConnectFailure.NOBODY && stood && inbound == null) {
+            onLaterIncarnation();
+        } else if (!goodbye && refusal == ConnectFailure.NOBODY && wasConnected && inbound == null) {
             reportCrash(CrashEvidence.PORT_CLOSED);
             if (reconnector != null) {
                 reconnector.reconnectSlowly();
@@ -174,24 +174,24 @@ final class LinkPeer implements Reconnector.Owner {
      * received on that link between two such answers. In the second case the machine died, and the link will never
      * break by itself.
      */
-    private void succeeded() {
+    private void onLaterIncarnation() {
         InboundLink last = inbound;
-        if (last != null && last.reads() != readsWhenSucceeded) {
-            readsWhenSucceeded = last.reads();
+        if (last != null && last.reads() != readsWhenSuperseded) {
+            readsWhenSuperseded = last.reads();
             return;
         }
         if (last != null) {
             inbound = null;
             last.drop();
-            up.inboundDown(id, "a later incarnation of this member answers");
+            handler.inboundDown(id, "a later incarnation of this member answers");
         }
         reportCrash(CrashEvidence.NEW_INCARNATION);
     }
 
     private void reportCrash(CrashEvidence evidence) {
-        if (told.add(evidence)) {
+        if (reportedEvidence.add(evidence)) {
             LOG.info("transport={} group={} {} crashed: {}", shared.transport(), shared.group(), id, evidence);
-            up.crashed(id, evidence);
+            handler.crashed(id, evidence);
         }
     }
 
@@ -199,17 +199,17 @@ final class LinkPeer implements Reconnector.Owner {
     void inboundUp(InboundLink link) {
         if (inbound != null) {
             inbound.drop();
-            up.inboundDown(id, "replaced by a new link");
+            handler.inboundDown(id, "replaced by a new link");
         }
         inbound = link;
-        readsWhenSucceeded = -1;
+        readsWhenSuperseded = -1;
         established();
         link.exchange().ifPresent(exchange -> exchange.established(id));
-        up.inboundUp(id);
+        handler.inboundUp(id);
         if (reconnector != null) {
             reconnector.dialSoon();
         }
-        shared.thread().touched();
+        shared.thread().scheduleBurstEnd();
     }
 
     /** Breaks the link from this member, which sent something that it should not have sent. */
@@ -220,7 +220,7 @@ final class LinkPeer implements Reconnector.Owner {
         }
     }
 
-    void heardGoodbye() {
+    void onGoodbye() {
         goodbye = true;
     }
 
@@ -233,7 +233,7 @@ final class LinkPeer implements Reconnector.Owner {
         if (reconnector != null && !goodbye) {
             reconnector.dialEagerly();
         }
-        up.inboundDown(id, why);
-        shared.thread().touched();
+        handler.inboundDown(id, why);
+        shared.thread().scheduleBurstEnd();
     }
 }

@@ -7,7 +7,7 @@ import java.util.Locale;
 /** Explains network exceptions. */
 public final class NetworkErrors {
 
-    private static final int MOST_CAUSES = 8;
+    private static final int MAX_CAUSES = 8;
 
     private static final int TEXT_LIMIT_CHARS = 1000;
 
@@ -33,7 +33,7 @@ public final class NetworkErrors {
         String message = message(failure);
         String root = "";
         Throwable cause = failure.getCause();
-        for (int depth = 0; cause != null && depth < MOST_CAUSES; depth++) {
+        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
             root = cause.getMessage() == null ? root : message(cause);
             cause = cause.getCause();
         }

@@ -17,7 +17,7 @@ final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
 
     private static final long[] QUICK_MILLIS = {1, 2, 4, 8, 16};
     /** If more links than this in a row break soon after they came up, quick dialling stops: the cause may be permanent. */
-    private static final int YOUNG_LINKS_LIMIT = 3;
+    private static final int SHORT_LIVED_LINKS_LIMIT = 3;
 
     /** Is notified about the link. Called on the loop, never from within a method of the reconnector. */
     interface Owner {
@@ -44,7 +44,7 @@ final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
     private @Nullable OutboundLink link;
     private LinkEventLoop.@Nullable ScheduledTask next;
     private int quickTries = QUICK_MILLIS.length;
-    private int youngLinks;
+    private int shortLivedLinks;
     private long upSinceNanos;
     private long dialledNanos;
     private boolean stopped;
@@ -198,8 +198,8 @@ final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
         link = null;
         stalls.reset();
         counters.linksBroken.increment();
-        youngLinks = thread.nowNanos() - upSinceNanos < target.probeNanos() ? youngLinks + 1 : 0;
-        if (goodbye || youngLinks > YOUNG_LINKS_LIMIT) {
+        shortLivedLinks = thread.nowNanos() - upSinceNanos < target.probeNanos() ? shortLivedLinks + 1 : 0;
+        if (goodbye || shortLivedLinks > SHORT_LIVED_LINKS_LIMIT) {
             quickTries = QUICK_MILLIS.length;
             dialLater();
         } else {

@@ -10,13 +10,13 @@ final class SendDrain {
 
     private final List<OutboundLink> links = new ArrayList<>();
     private final LinkEventLoop loop;
-    private final int boundMillis;
+    private final int timeoutMillis;
     private Runnable done = () -> {};
     private int waiting;
 
-    SendDrain(Collection<LinkPeer> peers, int boundMillis, LinkEventLoop loop) {
+    SendDrain(Collection<LinkPeer> peers, int timeoutMillis, LinkEventLoop loop) {
         this.loop = loop;
-        this.boundMillis = boundMillis;
+        this.timeoutMillis = timeoutMillis;
         for (LinkPeer peer : peers) {
             OutboundLink link = peer.outbound();
             if (link != null) {
@@ -29,14 +29,14 @@ final class SendDrain {
     void whenDone(Runnable next) {
         done = next;
         waiting = 1 + links.size();
-        links.forEach(link -> link.whenAllHasLeft(this::oneLess));
+        links.forEach(link -> link.whenAllHasLeft(this::countDown));
         if (waiting > 1) {
-            loop.schedule(this::giveUp, TimeUnit.MILLISECONDS.toNanos(boundMillis));
+            loop.schedule(this::giveUp, TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
         }
-        oneLess();
+        countDown();
     }
 
-    private void oneLess() {
+    private void countDown() {
         if (--waiting == 0) {
             // A link that broke releases its memory one iteration later.
             loop.execute(() -> loop.execute(done));

@@ -57,7 +57,7 @@ final class EventLoops {
     }
 
     /** The loop with the fewest groups. */
-    synchronized EventLoop take() {
+    synchronized EventLoop acquire() {
         EventLoop best = loops.get(0);
         for (EventLoop loop : loops) {
             if (groups.getOrDefault(loop, 0) < groups.getOrDefault(best, 0)) {
@@ -68,7 +68,7 @@ final class EventLoops {
         return best;
     }
 
-    synchronized void giveBack(EventLoop loop) {
+    synchronized void release(EventLoop loop) {
         groups.merge(loop, -1, Integer::sum);
     }
 
@@ -80,7 +80,7 @@ final class EventLoops {
     }
 
     /** True if the caller is on one of these threads. */
-    synchronized boolean onOne() {
+    synchronized boolean inEventLoop() {
         return listening.inEventLoop() || loops.stream().anyMatch(EventLoop::inEventLoop);
     }
 

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 final class LingeringClose extends ChannelDuplexHandler {
 
     private final long untilNanos;
-    private boolean parting;
+    private boolean isClosing;
 
     /**
      * Creates a handler for one connection.
@@ -30,11 +30,11 @@ final class LingeringClose extends ChannelDuplexHandler {
     @Override
     public void close(ChannelHandlerContext context, ChannelPromise promise) {
         long leftNanos = untilNanos - System.nanoTime();
-        if (parting || leftNanos <= 0 || !(context.channel() instanceof DuplexChannel half) || !half.isActive()) {
+        if (isClosing || leftNanos <= 0 || !(context.channel() instanceof DuplexChannel half) || !half.isActive()) {
             context.close(promise);
             return;
         }
-        parting = true;
+        isClosing = true;
         half.shutdownOutput();
         Future<?> limit = context.executor().schedule(() -> context.close(), leftNanos, TimeUnit.NANOSECONDS);
         context.channel().closeFuture().addListener(closed -> {
@@ -45,7 +45,7 @@ final class LingeringClose extends ChannelDuplexHandler {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        if (parting) {
+        if (isClosing) {
             ReferenceCountUtil.release(message);
         } else {
             context.fireChannelRead(message);

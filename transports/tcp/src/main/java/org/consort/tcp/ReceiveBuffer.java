@@ -57,7 +57,7 @@ final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
 
     /** Copies decrypted data, as far as there is room. There is more room after frames were consumed. */
     void put(ByteBuf unsealed) {
-        ByteBuf room = room();
+        ByteBuf room = ensureWritable();
         room.writeBytes(unsealed, Math.min(unsealed.readableBytes(), room.writableBytes()));
         room.release();
     }
@@ -102,10 +102,10 @@ final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
     }
 
     /** The buffer, with room for the next read, and retained once more. */
-    private ByteBuf room() {
+    private ByteBuf ensureWritable() {
         ByteBuf current = buffer;
         if (current == null) {
-            return fresh(baseBytes).retain();
+            return newBuffer(baseBytes).retain();
         }
         int partial = current.writerIndex() - start;
         boolean unshared = slab().holders() == 1;
@@ -131,7 +131,7 @@ final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
             return current;
         }
         Slab last = slab();
-        ByteBuf next = fresh(capacity);
+        ByteBuf next = newBuffer(capacity);
         next.writeBytes(current, start, partial);
         start = 0;
         last.release();
@@ -146,12 +146,12 @@ final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
         }
         Slab last = slab();
         int partial = current.writerIndex() - start;
-        fresh(current.capacity()).writeBytes(current, start, partial);
+        newBuffer(current.capacity()).writeBytes(current, start, partial);
         start = 0;
         last.release();
     }
 
-    private ByteBuf fresh(int capacity) {
+    private ByteBuf newBuffer(int capacity) {
         counters.receiveBuffers.increment();
         ByteBuf made = memory.directBuffer(capacity, capacity);
         buffer = made;
@@ -165,7 +165,7 @@ final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
             @Override
             public ByteBuf allocate(ByteBufAllocator allocator) {
                 if (opened && !sealed) {
-                    return room();
+                    return ensureWritable();
                 }
                 return allocator.directBuffer(opened ? SEALED_READ_BYTES : HANDSHAKE_READ_BYTES);
             }

@@ -39,14 +39,14 @@ final class SendBuffer {
     }
 
     void put(int number) {
-        room(Integer.BYTES);
+        ensureWritable(Integer.BYTES);
         bytes.putInt(number);
     }
 
     /** Appends the frame, without its length. */
     void put(Frame frame) {
         if (frame.length() <= COPY_LIMIT_BYTES) {
-            room(frame.length());
+            ensureWritable(frame.length());
             frame.writeTo(bytes);
             return;
         }
@@ -71,7 +71,7 @@ final class SendBuffer {
     private void copy(ByteBuffer from, int offset, int length) {
         int done = 0;
         while (done < length) {
-            room(Math.min(length - done, USEFUL_BYTES));
+            ensureWritable(Math.min(length - done, USEFUL_BYTES));
             int part = Math.min(length - done, bytes.remaining());
             int at = bytes.position();
             bytes.put(at, from, offset + done, part);
@@ -80,7 +80,7 @@ final class SendBuffer {
         }
     }
 
-    private void room(int needed) {
+    private void ensureWritable(int needed) {
         if (bytes.remaining() < needed) {
             cut();
             renew();

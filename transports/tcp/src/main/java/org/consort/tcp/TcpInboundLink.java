@@ -27,7 +27,7 @@ final class TcpInboundLink extends ChannelInboundHandlerAdapter implements Inbou
     private final boolean overTls;
     private final ProgressReporter progress;
     private String why = "closed by the peer";
-    private boolean goodbyeHeard;
+    private boolean goodbyeReceived;
     private boolean leaving;
     private boolean gone;
     private boolean refused;
@@ -85,7 +85,7 @@ final class TcpInboundLink extends ChannelInboundHandlerAdapter implements Inbou
 
     /** Reports must not pile up if the peer never reads them. */
     private void reportProgress() {
-        if (!leaving && !goodbyeHeard && channel.isActive() && channel.isWritable()) {
+        if (!leaving && !goodbyeReceived && channel.isActive() && channel.isWritable()) {
             channel.writeAndFlush(word(WireFormat.PROGRESS));
         }
     }
@@ -102,17 +102,17 @@ final class TcpInboundLink extends ChannelInboundHandlerAdapter implements Inbou
             // Without TLS this is the receive buffer's own memory, and the data is in its place already.
             while (overTls && in.isReadable() && !gone && !refused) {
                 buffer.put(in);
-                handUp();
+                deliverFrames();
             }
         } finally {
             in.release();
         }
         if (!overTls) {
-            handUp();
+            deliverFrames();
         }
     }
 
-    private void handUp() {
+    private void deliverFrames() {
         long bytes = buffer.available();
         int frames = 0;
         while (!gone && !refused && channel.isActive() && next()) {
@@ -131,7 +131,7 @@ final class TcpInboundLink extends ChannelInboundHandlerAdapter implements Inbou
         }
         int length = buffer.number();
         if (length < 0 || length > frameLimitBytes) {
-            return special(length);
+            return onControlWord(length);
         }
         int whole = WireFormat.LENGTH_BYTES + length;
         if (available < whole) {
@@ -146,9 +146,9 @@ final class TcpInboundLink extends ChannelInboundHandlerAdapter implements Inbou
         return true;
     }
 
-    private boolean special(int word) {
-        if (word == WireFormat.GOODBYE && !goodbyeHeard) {
-            goodbyeHeard = true;
+    private boolean onControlWord(int word) {
+        if (word == WireFormat.GOODBYE && !goodbyeReceived) {
+            goodbyeReceived = true;
             buffer.consume(WireFormat.LENGTH_BYTES);
             owner.goodbye(this);
             why = "the peer closed the link";
@@ -184,7 +184,7 @@ final class TcpInboundLink extends ChannelInboundHandlerAdapter implements Inbou
         }
         gone = true;
         transportContext.counters().linksIn.decrement();
-        if (buffer.available() > 0 && !leaving && !refused && !goodbyeHeard) {
+        if (buffer.available() > 0 && !leaving && !refused && !goodbyeReceived) {
             transportContext.counters().truncatedFrames.increment();
             why += " within a frame";
         }

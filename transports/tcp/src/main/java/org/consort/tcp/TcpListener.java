@@ -19,11 +19,11 @@ final class TcpListener {
 
     private static final int BACKLOG = 1024;
     /** The maximum number of connections with an incomplete handshake. */
-    private static final int UNKNOWN_LIMIT = 512;
+    private static final int PENDING_HANDSHAKE_LIMIT = 512;
 
     private final TransportContext context;
     /** Connections with an incomplete handshake, the oldest first. Event loop only. */
-    private final Set<Channel> unknown = new LinkedHashSet<>();
+    private final Set<Channel> pendingHandshakes = new LinkedHashSet<>();
 
     private final Channel channel;
 
@@ -64,22 +64,22 @@ final class TcpListener {
     }
 
     private void receive(Channel child) {
-        if (unknown.size() >= UNKNOWN_LIMIT) {
+        if (pendingHandshakes.size() >= PENDING_HANDSHAKE_LIMIT) {
             // A member needs some milliseconds. If this refused new connections, silent ones could keep it out.
-            Channel oldest = unknown.iterator().next();
-            unknown.remove(oldest);
+            Channel oldest = pendingHandshakes.iterator().next();
+            pendingHandshakes.remove(oldest);
             context.counters().overLimit.increment();
             context.clientWarnings().warn("connection closed: too many handshakes in progress", oldest.remoteAddress());
             oldest.close();
         }
-        unknown.add(child);
+        pendingHandshakes.add(child);
         ReceiveBuffer buffer = new ReceiveBuffer(context);
         child.config().setRecvByteBufAllocator(buffer);
         AcceptedConnection accepted = new AcceptedConnection(child, buffer, context, Optional.empty());
         child.pipeline()
                 .addLast(
                         new TlsDetector(context),
-                        new TcpInboundHandshake(accepted).handler(() -> unknown.remove(child)));
+                        new TcpInboundHandshake(accepted).handler(() -> pendingHandshakes.remove(child)));
     }
 
     void close() {

@@ -115,7 +115,7 @@ final class TcpOutboundHandshake extends OutboundHandshake {
             @Override
             public OutboundLink link(OutboundLink.Owner owner) {
                 return new TcpOutboundLink(
-                        new TcpOutboundLink.Met(met, Unpooled.wrappedBuffer(rest), exchange()),
+                        new TcpOutboundLink.Connection(met, Unpooled.wrappedBuffer(rest), exchange()),
                         transportContext,
                         owner);
             }

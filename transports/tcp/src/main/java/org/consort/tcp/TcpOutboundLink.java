@@ -45,10 +45,10 @@ final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements Outb
      * @param rest what the peer sent after its response; borrowed until the link starts
      * @param exchange the exchange that authenticated the peer
      */
-    record Met(Channel channel, ByteBuf rest, Optional<LinkAuthenticator.Dialled> exchange) {}
+    record Connection(Channel channel, ByteBuf rest, Optional<LinkAuthenticator.Dialled> exchange) {}
 
     /** Creates a link that is not started. */
-    TcpOutboundLink(Met met, TransportContext context, Owner owner) {
+    TcpOutboundLink(Connection met, TransportContext context, Owner owner) {
         this.channel = met.channel();
         this.rest = met.rest();
         this.exchange = met.exchange();
@@ -173,21 +173,21 @@ final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements Outb
     private void read(ByteBuf in) {
         while (in.isReadable() && !gone) {
             if (control.add(in.readByte())) {
-                hear(control.take());
+                onControlWord(control.take());
             }
         }
     }
 
-    private void hear(int word) {
+    private void onControlWord(int word) {
         if (word == WireFormat.PROGRESS) {
             owner.progressed(this);
         } else if (word == WireFormat.GOODBYE) {
-            boolean told = leaving;
+            boolean wasLeaving = leaving;
             leaving = true;
             buffer.put(WireFormat.GOODBYE_ACK);
             flush();
             channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
-            if (!told) {
+            if (!wasLeaving) {
                 owner.broke(this, "the peer closed the link", true);
             }
         } else if (word == WireFormat.GOODBYE_ACK && leaving) {

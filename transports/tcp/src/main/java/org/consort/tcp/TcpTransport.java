@@ -89,9 +89,9 @@ final class TcpTransport implements Transport {
     public Channel open(ChannelRequest request, ChannelHandler handler) {
         context.tls().ifPresent(tls -> tls.requireName(request.self()));
         return channels.open(request, address, () -> {
-            EventLoop loop = loops.take();
+            EventLoop loop = loops.acquire();
             TcpChannel channel = new TcpChannel(request, handler, context, loops, loop, address);
-            channel.gone().thenRun(() -> loops.giveBack(loop));
+            channel.gone().thenRun(() -> loops.release(loop));
             return channel;
         });
     }
@@ -116,7 +116,7 @@ final class TcpTransport implements Transport {
 
     @Override
     public void close() {
-        if (loops.onOne()) {
+        if (loops.inEventLoop()) {
             throw new IllegalStateException(
                     "a transport cannot be closed from one of its own threads: close it from another thread");
         }

@@ -32,14 +32,14 @@ final class Tls {
     private static final String VERSION = "TLSv1.3";
 
     private final TlsFiles files;
-    private volatile Terms terms;
+    private volatile Contexts contexts;
 
     /**
      * What new connections use.
      *
      * @param stamp the stamp of the files that it was read from
      */
-    private record Terms(Certificates certificates, SslContext dialling, SslContext accepting, String stamp) {}
+    private record Contexts(Certificates certificates, SslContext dialling, SslContext accepting, String stamp) {}
 
     /**
      * Reads the files, and runs a handshake with itself, so that the first connection does not have to wait until the
@@ -49,15 +49,15 @@ final class Tls {
      */
     Tls(TlsFiles files) {
         this.files = files;
-        this.terms = read(files);
-        HandshakeWarmup.of(terms.dialling, terms.accepting)
+        this.contexts = read(files);
+        HandshakeWarmup.of(contexts.dialling, contexts.accepting)
                 .ifPresent(why -> LOG.warn(
                         "CONSORT-T103 transport=tcp the certificate of this node is not trusted by its own trust store, {}: {}",
                         files.truststore(),
                         why));
     }
 
-    private static Terms read(TlsFiles files) {
+    private static Contexts read(TlsFiles files) {
         String stamp = files.stamp();
         Certificates own = files.read();
         // Fails here, and not when the first crash report is made, if the key is of a kind that can't sign one.
@@ -79,7 +79,7 @@ final class Tls {
                     .trustManager(own.trust())
                     .clientAuth(ClientAuth.REQUIRE)
                     .build();
-            return new Terms(own, dialling, accepting, stamp);
+            return new Contexts(own, dialling, accepting, stamp);
         } catch (SSLException e) {
             throw new IllegalArgumentException("transport tcp: cannot use TLS with " + own + ": " + e.getMessage(), e);
         }
@@ -87,12 +87,12 @@ final class Tls {
 
     /** Reloads files that have changed. If they can't be read, perhaps because they are being written, the next call tries again. */
     void renew() {
-        if (files.stamp().equals(terms.stamp)) {
+        if (files.stamp().equals(contexts.stamp)) {
             return;
         }
         try {
-            terms = read(files);
-            LOG.info("transport=tcp new links use the renewed {}, valid until {}", terms.certificates, until());
+            contexts = read(files);
+            LOG.info("transport=tcp new links use the renewed {}, valid until {}", contexts.certificates, until());
         } catch (RuntimeException e) {
             LOG.warn("CONSORT-T104 transport=tcp continues to use the previous certificates: {}", e.getMessage());
         }
@@ -104,12 +104,12 @@ final class Tls {
      * @throws IllegalArgumentException with the names that the certificate has
      */
     void requireName(MemberId self) {
-        terms.certificates.requireName(self.name());
+        contexts.certificates.requireName(self.name());
     }
 
     /** The present certificates, for signatures outside of connections. */
     CertificateIdentity identity() {
-        return new CertificateIdentity(terms.certificates);
+        return new CertificateIdentity(contexts.certificates);
     }
 
     /** The statistics of TLS. */
@@ -118,17 +118,17 @@ final class Tls {
     }
 
     private String until() {
-        return terms.certificates.chain().get(0).getNotAfter().toInstant().toString();
+        return contexts.certificates.chain().get(0).getNotAfter().toInstant().toString();
     }
 
     /** The handler for a connection that this node dials. */
     SslHandler dialling(Channel channel) {
-        return new Sealing(terms.dialling.newEngine(channel.alloc()));
+        return new Sealing(contexts.dialling.newEngine(channel.alloc()));
     }
 
     /** The handler for a connection that another node dialled. */
     SslHandler accepting(Channel channel) {
-        return new Sealing(terms.accepting.newEngine(channel.alloc()));
+        return new Sealing(contexts.accepting.newEngine(channel.alloc()));
     }
 
     /**

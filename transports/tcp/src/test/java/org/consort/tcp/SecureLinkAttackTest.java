@@ -77,7 +77,7 @@ class SecureLinkAttackTest {
         return a;
     }
 
-    private void say(Channel a, int frames) {
+    private void sendText(Channel a, int frames) {
         a.thread()
                 .execute(() ->
                         a.offer(B, new Frame().putCopy(ByteBuffer.wrap(PAYLOAD.getBytes(StandardCharsets.UTF_8)))));
@@ -117,7 +117,7 @@ class SecureLinkAttackTest {
                 .array();
     }
 
-    private static void tellsNoName(byte[]... said) {
+    private static void assertRevealsNoName(byte[]... said) {
         String all = TcpProxy.text(List.of(said));
         assertFalse(all.contains(A.name()) || all.contains(B.name()), all);
     }
@@ -141,51 +141,51 @@ class SecureLinkAttackTest {
         socket.getOutputStream().write(recorded(0));
         byte[] challenge = message(socket);
         assertEquals((byte) MessageType.CHALLENGE, challenge[HandshakeFraming.HEADER_BYTES]);
-        tellsNoName(challenge);
+        assertRevealsNoName(challenge);
         return socket;
     }
 
     @Test
     void nobody_on_the_wire_reads_what_is_encrypted() {
-        say(encrypted(), 1);
+        sendText(encrypted(), 1);
         assertFalse(proxy.saw(PAYLOAD) || proxy.saw("northern"));
     }
 
     @Test
     void somebody_on_the_wire_reads_what_is_only_authenticated() {
-        say(link(SecureTransports.authenticated(friend, SECRET), SecureTransports.authenticated(victim, SECRET)), 1);
+        sendText(link(SecureTransports.authenticated(friend, SECRET), SecureTransports.authenticated(victim, SECRET)), 1);
         assertTrue(proxy.saw(PAYLOAD));
     }
 
     @Test
     void a_bit_that_changes_on_the_wire_is_counted_and_cuts_the_link_which_comes_back() {
         Channel a = encrypted();
-        say(a, 1);
+        sendText(a, 1);
         proxy.flipNext();
         a.thread().execute(() -> a.offer(B, new Frame().putCopy(ByteBuffer.allocate(100))));
         atB.until("inDown " + A);
         assertEquals(1, forged.get());
         atA.until("up " + B, 2);
         atB.until("inUp " + A, 2);
-        say(a, 2);
+        sendText(a, 2);
         assertEquals(1, forged.get());
     }
 
     @Test
     void a_recorded_session_gets_no_link_and_hears_no_name() throws IOException {
         Channel a = encrypted();
-        say(a, 1);
+        sendText(a, 1);
         byte[] session = TcpProxy.text(proxy.there()).getBytes(StandardCharsets.ISO_8859_1);
         try (Socket socket = challenged()) {
             socket.getOutputStream().write(recorded(1));
-            tellsNoName(rest(socket));
+            assertRevealsNoName(rest(socket));
         }
         assertEquals(1, Nodes.counter(victim, "handshakes.denied"));
         try (Socket socket = dial()) {
             socket.getOutputStream().write(session);
-            tellsNoName(rest(socket));
+            assertRevealsNoName(rest(socket));
         }
-        say(a, 2);
+        sendText(a, 2);
         assertEquals(1, atB.count("inUp"));
         assertEquals(0, atB.count("inDown"));
     }
@@ -196,10 +196,10 @@ class SecureLinkAttackTest {
         try (Socket socket = challenged()) {
             byte[] proof = WireFormat.HANDSHAKE.request(HandshakeFraming.body(MessageType.PROOF, new byte[32]));
             socket.getOutputStream().write(proof);
-            tellsNoName(rest(socket));
+            assertRevealsNoName(rest(socket));
         }
         assertEquals(1, Nodes.counter(victim, "handshakes.denied"));
-        say(a, 1);
+        sendText(a, 1);
         assertEquals(1, atB.count("inUp"));
         assertEquals(0, atB.count("inDown"));
     }
@@ -217,7 +217,7 @@ class SecureLinkAttackTest {
             }
         }
         Nodes.until("all are counted", () -> Nodes.counter(victim, "handshakes.bad") == lengths.length);
-        say(a, 1);
+        sendText(a, 1);
     }
 
     @Test
@@ -230,7 +230,7 @@ class SecureLinkAttackTest {
             assertEquals(0, rest(slow).length);
         }
         assertEquals(2, Nodes.counter(victim, "handshakes.late"));
-        say(a, 1);
+        sendText(a, 1);
     }
 
     @Test
@@ -249,7 +249,7 @@ class SecureLinkAttackTest {
         long late = Nodes.counter(victim, "handshakes.late");
         long over = Nodes.counter(victim, "connections.over.limit");
         assertEquals(sockets.length, late + over, late + " late, " + over + " over the limit");
-        say(a, 1);
+        sendText(a, 1);
         challenged().close();
     }
 

@@ -130,7 +130,7 @@ final class ThroughputProbe {
         TcpSettings settings = TcpSettings.read(new org.consort.spi.Settings("probe", Map.of("loops", "2")));
         EventLoops loops = new EventLoops(settings, "probe");
         Channel server = new ServerBootstrap()
-                .group(loops.take())
+                .group(loops.acquire())
                 .channel(settings.io().serverChannel())
                 .childOption(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(1 << 18))
                 .childHandler(new ChannelInitializer<>() {
@@ -143,7 +143,7 @@ final class ThroughputProbe {
                 .sync()
                 .channel();
         new Bootstrap()
-                .group(loops.take())
+                .group(loops.acquire())
                 .channel(settings.io().clientChannel())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(4 << 20, 8 << 20))

@@ -103,7 +103,7 @@ class TlsAttackTest {
     }
 
     /** Checks that the link from before is still up. */
-    private void unharmed() {
+    private void assertLinkIsUp() {
         int frames = atB.frames().size() + 1;
         a.thread()
                 .execute(() ->
@@ -148,7 +148,7 @@ class TlsAttackTest {
             heard.until("refused " + victim.address() + " DENIED", 2);
             assertEquals(0, heard.count("greeted") + heard.count("up"));
         }
-        unharmed();
+        assertLinkIsUp();
     }
 
     private static byte[] helloFrom(MemberId who) {
@@ -158,7 +158,7 @@ class TlsAttackTest {
 
     @Test
     void nobody_on_the_wire_reads_a_payload_or_a_name() {
-        unharmed();
+        assertLinkIsUp();
         for (String secret : new String[] {PAYLOAD, "northern", A.name(), B.name(), GROUP, "authority"}) {
             assertFalse(proxy.saw(secret), secret);
         }
@@ -197,7 +197,7 @@ class TlsAttackTest {
             channel.thread().execute(() -> channel.greet(victim.address()));
             heard.until("refused " + victim.address() + " DENIED");
         }
-        unharmed();
+        assertLinkIsUp();
     }
 
     @Test
@@ -216,7 +216,7 @@ class TlsAttackTest {
             assertFalse(heard.contains(B.name()), heard);
         }
         assertEquals(1, Nodes.counter(victim, "handshakes.denied"));
-        unharmed();
+        assertLinkIsUp();
     }
 
     @Test
@@ -263,7 +263,7 @@ class TlsAttackTest {
             assertThrows(IOException.class, () -> nobody.getInputStream().read());
         }
         Nodes.until("it is counted", () -> Nodes.counter(victim, "handshakes.denied") == 1);
-        unharmed();
+        assertLinkIsUp();
     }
 
     @Test
@@ -273,7 +273,7 @@ class TlsAttackTest {
             assertThrows(SSLException.class, old::startHandshake);
         }
         Nodes.until("it is counted", () -> Nodes.counter(victim, "handshakes.denied") == 1);
-        unharmed();
+        assertLinkIsUp();
     }
 
     @Test
@@ -288,7 +288,7 @@ class TlsAttackTest {
             atA.until("refused " + plain.address() + " INCOMPATIBLE");
             Nodes.until("it is counted", () -> Nodes.counter(plain, "handshakes.bad") == 1);
         }
-        unharmed();
+        assertLinkIsUp();
     }
 
     @Test
@@ -298,7 +298,7 @@ class TlsAttackTest {
             socket.setSoLinger(true, 0);
         }
         Nodes.until("it is counted", () -> Nodes.counter(victim, "handshakes.bad") == 1);
-        unharmed();
+        assertLinkIsUp();
     }
 
     @Test
@@ -313,7 +313,7 @@ class TlsAttackTest {
                 assertTrue(length > 600, "only a long one is closed while it is written");
             }
         }
-        unharmed();
+        assertLinkIsUp();
     }
 
     @Test
@@ -335,7 +335,7 @@ class TlsAttackTest {
         long over = Nodes.counter(victim, "connections.over.limit");
         assertTrue(late >= 2, late + " late");
         assertEquals(sockets.length, late + over, late + " late, " + over + " over the limit");
-        unharmed();
+        assertLinkIsUp();
     }
 
     @Test
@@ -345,7 +345,7 @@ class TlsAttackTest {
         authority.member(B.name(), as -> as.notAfter(Instant.parse("2100-01-01T00:00:00Z")));
         Nodes.until(
                 "the new one is taken", () -> !before.equals(victim.statistics().get("tls.valid.until")));
-        unharmed();
+        assertLinkIsUp();
         a.thread().execute(() -> a.greet(victim.address()));
         atA.until("greeted " + victim.address() + " " + B);
     }
