@@ -72,9 +72,9 @@ record Deadline(long startNanos, long limitNanos, boolean isInterruptible) {
         return limitNanos - elapsedNanos();
     }
 
-    /** Waits for a future, but not longer than {@code mostNanos}. Returns whether it is done. */
-    boolean await(CompletableFuture<?> future, long mostNanos) {
-        long nanos = Math.min(mostNanos, remainingNanos());
+    /** Waits for a future, but not longer than {@code maxNanos}. Returns whether it is done. */
+    boolean await(CompletableFuture<?> future, long maxNanos) {
+        long nanos = Math.min(maxNanos, remainingNanos());
         try {
             return isInterruptible ? Blocking.await(future, nanos) : Blocking.awaitUninterruptibly(future, nanos);
         } catch (InterruptedException e) {

@@ -14,18 +14,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the application's listeners, which may block. It keeps to its usual number of threads while calls end. If hardly any ends, the
- * running ones may hang, or wait for queued ones. Then it adds threads, up to {@value #MOST_THREADS}. Thread-safe.
+ * running ones may hang, or wait for queued ones. Then it adds threads, up to {@value #MAX_THREADS}. Thread-safe.
  */
 final class ListenerPool {
 
     static final int THREADS = 64;
-    static final int MOST_THREADS = 2048;
+    static final int MAX_THREADS = 2048;
     /** Fewer calls than this between two checks are a stall. */
-    static final int LEAST_CALLS = 16;
+    static final int MIN_CALLS = 16;
 
     static final ListenerPool EVENTS = new ListenerPool("consort-objects-listener", THREADS);
     /** A holder must learn of its loss even if other listeners are busy. */
-    static final ListenerPool LOSSES = new ListenerPool("consort-objects-loss", MOST_THREADS);
+    static final ListenerPool LOSSES = new ListenerPool("consort-objects-loss", MAX_THREADS);
 
     private static final Logger LOG = LoggerFactory.getLogger(ListenerPool.class);
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -130,8 +130,8 @@ final class ListenerPool {
     }
 
     private void check(long endedBefore) {
-        for (int i = 0; i < THREADS / 2 && ended.get() - endedBefore < LEAST_CALLS && !tasks.isEmpty(); i++) {
-            if (!addWorker(MOST_THREADS) && !hasWarned.getAndSet(true)) {
+        for (int i = 0; i < THREADS / 2 && ended.get() - endedBefore < MIN_CALLS && !tasks.isEmpty(); i++) {
+            if (!addWorker(MAX_THREADS) && !hasWarned.getAndSet(true)) {
                 LOG.warn(
                         "CONSORT-O107 {} listeners of distributed objects are blocked, and the others wait for a thread",
                         workers.get());

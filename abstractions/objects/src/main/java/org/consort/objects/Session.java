@@ -42,7 +42,7 @@ final class Session {
     private static final Logger LOG = LoggerFactory.getLogger(Session.class);
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int TICKS_PER_LEASE = 15;
 
     /** A session refers to its group, so a strong reference would keep both forever. */
@@ -107,7 +107,7 @@ final class Session {
      */
     <T> Outcome<T> send(Supplier<CompletableFuture<T>> request, Deadline deadline) {
         Threads.checkMayWait();
-        for (long pauseNanos = FIRST_PAUSE_NANOS; ; pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS)) {
+        for (long pauseNanos = FIRST_PAUSE_NANOS; ; pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS)) {
             CompletableFuture<Outcome<T>> answer = Outcome.of(request.get());
             try {
                 await(answer, deadline);
@@ -205,7 +205,7 @@ final class Session {
             Supplier<CompletableFuture<?>> request, CompletableFuture<Void> answered, long pauseNanos) {
         var unused = Outcome.of(request.get()).thenAccept(outcome -> {
             if (isTransient(outcome)) {
-                long nextNanos = Math.min(2 * pauseNanos, 10 * LONGEST_PAUSE_NANOS);
+                long nextNanos = Math.min(2 * pauseNanos, 10 * MAX_PAUSE_NANOS);
                 Threads.schedule(pauseNanos, () -> sendUntilAnswered(request, answered, nextNanos));
             } else {
                 answered.complete(null);

@@ -27,8 +27,8 @@ import org.consort.spi.Blocking;
  */
 record Turns(Table table, Key key) {
 
-    private static final Duration SHORTEST_TURN = Duration.ofSeconds(1);
-    private static final Duration LONGEST_TURN = Duration.ofSeconds(64);
+    private static final Duration MIN_TURN = Duration.ofSeconds(1);
+    private static final Duration MAX_TURN = Duration.ofSeconds(64);
     /** During a turn, only writers that take none cause conflicts. */
     private static final int ATTEMPTS = 64;
 
@@ -42,7 +42,7 @@ record Turns(Table table, Key key) {
         Outcome<CommitResult> outcome = table.submit(yielding, Deadline.forRequest());
         return outcome.isRejected(DatabaseError.LOCKED)
                 ? inTurn(
-                        LockRequest.shared(table.name(), key).lease(SHORTEST_TURN),
+                        LockRequest.shared(table.name(), key).lease(MIN_TURN),
                         () -> yielding.steps().subList(0, yielding.steps().size() - 1))
                 : outcome;
     }
@@ -60,7 +60,7 @@ record Turns(Table table, Key key) {
         Outcome<CommitResult> outcome = table.submit(attempt.get().ifNoTurn(table.name(), key), Deadline.forRequest());
         boolean mustQueue = outcome.isRejected(DatabaseError.LOCKED) || outcome.isRejected(DatabaseError.CONFLICT);
         for (int i = 1; mustQueue && i < ATTEMPTS; i++) {
-            Duration lease = Collections.min(List.of(SHORTEST_TURN.plusNanos(2 * functionNanos.get()), LONGEST_TURN));
+            Duration lease = Collections.min(List.of(MIN_TURN.plusNanos(2 * functionNanos.get()), MAX_TURN));
             outcome = inTurn(
                     LockRequest.exclusive(table.name(), key).lease(lease),
                     () -> attempt.get().build().steps());

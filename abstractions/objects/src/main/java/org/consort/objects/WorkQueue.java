@@ -49,7 +49,7 @@ public final class WorkQueue<T> {
 
     private static final Logger LOG = LoggerFactory.getLogger(WorkQueue.class);
     private static final long FIRST_DELAY_MILLIS = 100;
-    private static final long LONGEST_DELAY_MILLIS = 60_000;
+    private static final long MAX_DELAY_MILLIS = 60_000;
 
     private final Table table;
     private final String name;
@@ -196,7 +196,7 @@ public final class WorkQueue<T> {
                 return;
             }
             long millis =
-                    (long) Math.min(FIRST_DELAY_MILLIS * Math.pow(2, attempt() - 2), (double) LONGEST_DELAY_MILLIS);
+                    (long) Math.min(FIRST_DELAY_MILLIS * Math.pow(2, attempt() - 2), (double) MAX_DELAY_MILLIS);
             LOG.warn(
                     "CONSORT-O108 group={} queue={} item={} has failed {} times, and returns in {} ms",
                     table.session().group().name(),

@@ -19,7 +19,7 @@ class ListenerPoolTest {
     @Test
     void it_does_not_grow_while_listeners_return() {
         for (int check = 0; check < 100; check++) {
-            IntStream.range(0, ListenerPool.LEAST_CALLS).forEach(i -> pool.execute(() -> {}));
+            IntStream.range(0, ListenerPool.MIN_CALLS).forEach(i -> pool.execute(() -> {}));
             pool.execute(() -> timers.remove().run());
         }
 
@@ -34,7 +34,7 @@ class ListenerPoolTest {
 
         IntStream.range(0, 1000).forEach(i -> timers.remove().run());
 
-        assertEquals(ListenerPool.MOST_THREADS, threads.size());
+        assertEquals(ListenerPool.MAX_THREADS, threads.size());
     }
 
     @Test

@@ -87,7 +87,7 @@ final class CollectivesStateMachine extends ModelStateMachine<TreeMap<String, Co
         if (communicators.size() < COMMUNICATOR_LIMIT || communicators.containsKey(command.name())) {
             communicators.computeIfAbsent(command.name(), name -> wanted).join(member, command.token(), wanted);
         } else {
-            participants.tell(
+            participants.notifyMember(
                     member,
                     command.name(),
                     command.token(),

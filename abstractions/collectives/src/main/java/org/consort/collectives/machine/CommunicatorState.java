@@ -47,7 +47,7 @@ final class CommunicatorState {
     interface Events {
 
         /** Does nothing unless the member is this node's. */
-        void tell(MemberId member, String name, long token, Consumer<Participant> event);
+        void notifyMember(MemberId member, String name, long token, Consumer<Participant> event);
     }
 
     /** A member that has joined. */
@@ -187,7 +187,7 @@ final class CommunicatorState {
         }
         String detail =
                 "operation " + (completed + 1) + " of communicator '" + name + "' has failed at all members: " + why;
-        tellRanks(participant -> participant.failed(error, detail));
+        notifyRanks(participant -> participant.failed(error, detail));
         enter(Phase.RECOVERING);
         if (mode == FailureMode.ABORT) {
             ranks.clear();
@@ -254,20 +254,20 @@ final class CommunicatorState {
                 Collections.unmodifiableSet(newRanks));
         completed = 0;
         enter(Phase.CALLING);
-        tellRanks(participant -> participant.started(assigned));
+        notifyRanks(participant -> participant.started(assigned));
     }
 
     private void finishRound() {
         Map<Integer, Contribution> calls = new TreeMap<>();
         if (phase == Phase.CALLING) {
             ranks.forEach((rank, process) -> calls.put(rank, requireNonNull(process.call)));
-            tellRanks(participant -> participant.allCalled(calls));
+            notifyRanks(participant -> participant.allCalled(calls));
         }
         if (calls.values().stream().allMatch(Contribution::isInline)) {
             completed++;
             ranks.values().forEach(process -> process.isNew = false);
             enter(Phase.CALLING);
-            tellRanks(Participant::completed);
+            notifyRanks(Participant::completed);
         } else {
             enter(Phase.TRANSFERRING);
         }
@@ -281,12 +281,12 @@ final class CommunicatorState {
         });
     }
 
-    private void tellRanks(Consumer<Participant> event) {
-        ranks.values().forEach(process -> events.tell(process.member, name, process.token, event));
+    private void notifyRanks(Consumer<Participant> event) {
+        ranks.values().forEach(process -> events.notifyMember(process.member, name, process.token, event));
     }
 
     private void reject(Process process, CollectiveError error, String why) {
-        events.tell(
+        events.notifyMember(
                 process.member,
                 name,
                 process.token,

@@ -101,7 +101,7 @@ final class Participants implements CommunicatorState.Events {
     }
 
     @Override
-    public void tell(MemberId member, String name, long token, Consumer<Participant> event) {
+    public void notifyMember(MemberId member, String name, long token, Consumer<Participant> event) {
         if (member.equals(self)) {
             execute(() -> Optional.ofNullable(byName.get(name))
                     .filter(participant -> participant.token() == token)

@@ -53,7 +53,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
     /** The built-in type that compares histories. */
     static final String HEADS = "consort.heads";
 
-    private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final ByteBuffer NO_RESULTS = ByteBuffer.allocate(0);
 
     private final LocalRegistry registry;
@@ -141,9 +141,9 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
         if (change != null && (token & 1) == 0) {
             submit(new ByteWriter(16).putByte(EXPIRE).putLong(change.index()));
             // Repeat until it is decided: the entry may be rejected, or lost with the view.
-            context().callAfter(AGAIN_NANOS, token);
+            context().callAfter(RETRY_NANOS, token);
         } else if (change != null && change.awaitsJudgement()) {
-            judge(change);
+            evaluateRule(change);
         }
     }
 
@@ -257,7 +257,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
         if (verdict.isPresent()) {
             decide(change, verdict.get() ? Decision.Status.COMMITTED : Decision.Status.ROLLED_BACK, index);
         } else if (change.awaitsJudgement() && change.takeJudgement()) {
-            judge(change);
+            evaluateRule(change);
         }
     }
 
@@ -283,12 +283,12 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
         return NOTHING;
     }
 
-    private void judge(PendingChange change) {
+    private void evaluateRule(PendingChange change) {
         if (change.proposal().rule() instanceof CommitRule.Named rule) {
             List<Result> results = change.results();
-            registry.judgement(rule.name())
+            registry.decisionFunction(rule.name())
                     .ifPresent(judgement -> context().work(() -> {
-                        boolean commits = registry.judge(judgement, results);
+                        boolean commits = registry.evaluate(judgement, results);
                         submit(new ByteWriter(16)
                                 .putByte(VERDICT)
                                 .putLong(change.index())
@@ -296,7 +296,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
                     }));
         }
         // Try again later: the function may not be registered yet, and the verdict may be rejected.
-        context().callAfter(AGAIN_NANOS, change.index() << 1 | 1);
+        context().callAfter(RETRY_NANOS, change.index() << 1 | 1);
     }
 
     private void decide(PendingChange change, Decision.Status status, long index) {
@@ -370,7 +370,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
         for (PendingChange change : open) {
             admit(change);
             if (change.awaitsJudgement() && change.takeJudgement()) {
-                judge(change);
+                evaluateRule(change);
             }
         }
     }

@@ -25,7 +25,7 @@ final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCoun
 
     private final HandlerExecutor executor = new HandlerExecutor();
     private final Map<String, RegisteredHandler> handlers = new ConcurrentHashMap<>();
-    private final Map<String, DecisionFunction> judgements = new ConcurrentHashMap<>();
+    private final Map<String, DecisionFunction> decisionFunctions = new ConcurrentHashMap<>();
     private final PendingCallers<CompletableFuture<Outcome<Decision>>> callers = new PendingCallers<>();
 
     LocalRegistry() {
@@ -67,11 +67,11 @@ final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCoun
     }
 
     /** See {@link org.consort.control.Control#register(String, org.consort.control.DecisionFunction)}. */
-    Registration register(String rule, DecisionFunction judgement) {
-        if (judgements.putIfAbsent(rule, judgement) != null) {
+    Registration register(String rule, DecisionFunction decisionFunction) {
+        if (decisionFunctions.putIfAbsent(rule, decisionFunction) != null) {
             throw new IllegalStateException("rule '" + rule + "' is already registered; close its registration first");
         }
-        return () -> judgements.remove(rule, judgement);
+        return () -> decisionFunctions.remove(rule, decisionFunction);
     }
 
     Optional<Handler> handler(String type) {
@@ -86,14 +86,14 @@ final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCoun
         return registered.equals(handlers.get(registered.type()));
     }
 
-    Optional<DecisionFunction> judgement(String name) {
-        return Optional.ofNullable(judgements.get(name));
+    Optional<DecisionFunction> decisionFunction(String name) {
+        return Optional.ofNullable(decisionFunctions.get(name));
     }
 
     /** Calls a decision function. If it throws, the change does not commit. */
-    boolean judge(DecisionFunction judgement, List<Result> results) {
+    boolean evaluate(DecisionFunction decisionFunction, List<Result> results) {
         try {
-            return judgement.commits(results);
+            return decisionFunction.commits(results);
         } catch (Exception e) {
             counters().handlerFailures.increment();
             return false;

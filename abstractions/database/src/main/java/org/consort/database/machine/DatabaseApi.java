@@ -339,7 +339,7 @@ final class DatabaseApi implements Database {
      * Reads the state on the group's thread, once it contains everything that was acknowledged anywhere before the call.
      * Completes on the callback thread.
      */
-    <T> CompletableFuture<Outcome<T>> linearizable(Function<DatabaseStateMachine, T> look) {
+    <T> CompletableFuture<Outcome<T>> linearizable(Function<DatabaseStateMachine, T> query) {
         Optional<DatabaseStateMachine> at = registry.serving();
         if (at.isEmpty()) {
             return notYet();
@@ -348,7 +348,7 @@ final class DatabaseApi implements Database {
         CompletableFuture<Outcome<T>> reply = machine.context().future();
         machine.context().readPoint(outcome -> {
             if (outcome instanceof Outcome.Done<Receipt> read) {
-                Outcome<T> seen = look(machine, read.receipt(), look);
+                Outcome<T> seen = runQuery(machine, read.receipt(), query);
                 machine.context().complete(() -> {
                     if (!reply.complete(seen)
                             && seen instanceof Outcome.Done<T> done
@@ -364,10 +364,10 @@ final class DatabaseApi implements Database {
         return reply;
     }
 
-    private static <T> Outcome<T> look(
-            DatabaseStateMachine machine, Receipt receipt, Function<DatabaseStateMachine, T> look) {
+    private static <T> Outcome<T> runQuery(
+            DatabaseStateMachine machine, Receipt receipt, Function<DatabaseStateMachine, T> query) {
         try {
-            return new Outcome.Done<>(receipt, look.apply(machine));
+            return new Outcome.Done<>(receipt, query.apply(machine));
         } catch (DeclinedException declined) {
             return new Outcome.Rejected<>(declined.reason(), declined.detail());
         }

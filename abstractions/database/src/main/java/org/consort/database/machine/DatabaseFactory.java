@@ -19,8 +19,8 @@ public final class DatabaseFactory implements ModelFactory {
     static final String NAME = "database";
 
     private static final String ATTEMPTS = "transact.attempts";
-    private static final int ATTEMPTS_BY_DEFAULT = 64;
-    private static final int MOST_ATTEMPTS = 1000;
+    private static final int DEFAULT_ATTEMPTS = 64;
+    private static final int MAX_ATTEMPTS = 1000;
     private static final String LIMIT = "limit.bytes";
 
     /** Called by the service runtime or the service loader. */
@@ -46,7 +46,7 @@ public final class DatabaseFactory implements ModelFactory {
         Settings known = settings.allow(List.of(ATTEMPTS, LIMIT));
         return new DatabaseModel(
                 group,
-                (int) known.number(ATTEMPTS, ATTEMPTS_BY_DEFAULT, 1, MOST_ATTEMPTS),
+                (int) known.number(ATTEMPTS, DEFAULT_ATTEMPTS, 1, MAX_ATTEMPTS),
                 new HeapLimit(known.number(LIMIT, HeapLimit.FROM_BUDGET, 0, Long.MAX_VALUE)));
     }
 }

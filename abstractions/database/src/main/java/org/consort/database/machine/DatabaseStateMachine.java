@@ -42,7 +42,7 @@ import org.consort.spi.model.StateMachineContext;
 final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
 
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(Limits.TICK_MILLIS);
-    private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final LocalRegistry registry;
     private final OutageMeter outages;
@@ -257,7 +257,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
                     DatabaseError.LOCKED,
                     "table '" + table.name + "' has locks that are held or requested: release them first");
         }
-        turns.forEach(turn -> tell(
+        turns.forEach(turn -> replyTo(
                 turn, new Outcome.Rejected<>(DatabaseError.NO_SUCH_TABLE, "table '" + table.name + "' was dropped")));
         release(turns, receipt(entry));
         state.store().drop(table, revision(entry));
@@ -375,7 +375,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             state.store().expiring().advanceClock(clockMillis);
             registry.watchers().wake(this);
             List<LockHold> over = state.locks().over(state.store().ticks());
-            over.stream().filter(hold -> !hold.isHeld()).forEach(hold -> tell(hold, timedOut(hold)));
+            over.stream().filter(hold -> !hold.isHeld()).forEach(hold -> replyTo(hold, timedOut(hold)));
             release(over, receipt(entry));
             arm();
         }
@@ -412,22 +412,22 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         if (gone.isEmpty()) {
             return;
         }
-        LockTable.Passed passed = state.locks().release(gone, at, state.store().ticks());
+        LockTable.ReleaseResult passed = state.locks().release(gone, at, state.store().ticks());
         // Before the grants, so that a holder at this member learns of its loss first.
         gone.forEach(hold -> registry.releaseListeners().check(this, hold.lock()));
         for (LockHold hold : passed.granted()) {
-            tell(
+            replyTo(
                     hold,
                     new Outcome.Done<>(
                             at, new LockHandle(hold.lock(), hold.token().orElseThrow())));
         }
         for (LockHold hold : passed.victims()) {
-            tell(hold, new Outcome.Rejected<>(DatabaseError.DEADLOCK, hold + " would deadlock with other locks"));
+            replyTo(hold, new Outcome.Rejected<>(DatabaseError.DEADLOCK, hold + " would deadlock with other locks"));
         }
         arm();
     }
 
-    private void tell(LockHold hold, Outcome<LockHandle> reply) {
+    private void replyTo(LockHold hold, Outcome<LockHandle> reply) {
         hold.caller.ifPresent(
                 caller -> context().complete(() -> registry.orphans().answer(caller, reply)));
         hold.caller = Optional.empty();
@@ -487,7 +487,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             armed = -1;
             return;
         }
-        context().callAfter(AGAIN_NANOS, number - 1);
+        context().callAfter(RETRY_NANOS, number - 1);
         if (armed != number) {
             armed = number;
             context().callAfter(TICK_NANOS, number);
@@ -505,7 +505,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     @Override
     public void stop() {
         for (LockHold hold : new ArrayList<>(state.locks().all())) {
-            tell(
+            replyTo(
                     hold,
                     new Outcome.Unknown<>("this incarnation of the member ended while " + hold
                             + " was waiting; a later incarnation does not hold the lock"));

@@ -24,13 +24,13 @@ final class Fields {
         return out.putShort(key.length).putRaw(key);
     }
 
-    static byte[] key(ByteReader in, int leastBytes) {
-        return in.getRaw(keyLength(in, leastBytes));
+    static byte[] key(ByteReader in, int minBytes) {
+        return in.getRaw(keyLength(in, minBytes));
     }
 
-    static int keyLength(ByteReader in, int leastBytes) {
+    static int keyLength(ByteReader in, int minBytes) {
         int length = in.getShort();
-        if (length < leastBytes || length > Key.LIMIT) {
+        if (length < minBytes || length > Key.LIMIT) {
             throw new MalformedException("a key of " + length + " bytes");
         }
         return length;

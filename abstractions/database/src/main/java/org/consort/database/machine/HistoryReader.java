@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HistoryReader {
 
-    static final int AT_ONCE = 256;
+    static final int BATCH_SIZE = 256;
     private static final RowEvent.Kind[] KINDS = {RowEvent.Kind.PUT, RowEvent.Kind.DELETED, RowEvent.Kind.EXPIRED};
 
     /** A key of a table. */
@@ -99,7 +99,7 @@ final class HistoryReader {
     /** Reads on, but reports a limited number of writes, so that other callbacks run in between. Returns false if there may be more. */
     boolean read(RowStore store) {
         int reported = 0;
-        while (reported < AT_ONCE && !watchers.isEmpty()) {
+        while (reported < BATCH_SIZE && !watchers.isEmpty()) {
             long at = position.get();
             long present = store.revision();
             RowVersion commit = store.history().after(at);

@@ -23,7 +23,7 @@ final class InteractiveTransactions {
     private static final Duration FIRST_TURN = Duration.ofSeconds(1);
 
     /** Limits both a turn and the wait for it. A long queue takes a while, and transactions that leave it conflict again. */
-    private static final Duration LONGEST_TURN = Duration.ofSeconds(64);
+    private static final Duration MAX_TURN = Duration.ofSeconds(64);
 
     private final DatabaseApi api;
     private final LocalRegistry registry;
@@ -37,7 +37,7 @@ final class InteractiveTransactions {
 
     /** Optimistic: checks at the commit that what was read has not changed, and starts again if it has. */
     <T> CompletableFuture<Outcome<T>> transact(TransactionContext.Body<T> body) {
-        return toldOf(end -> attempt(Optional.empty(), attempts, new Attempt<>(body, end, end)), () -> {});
+        return withCallerFuture(end -> attempt(Optional.empty(), attempts, new Attempt<>(body, end, end)), () -> {});
     }
 
     /**
@@ -45,7 +45,7 @@ final class InteractiveTransactions {
      *
      * @param onAbandoned runs if the reply is completed from outside as unknown, as the host does when the caller's bundle has ended
      */
-    private <T> CompletableFuture<Outcome<T>> toldOf(
+    private <T> CompletableFuture<Outcome<T>> withCallerFuture(
             Consumer<CompletableFuture<Outcome<T>>> work, Runnable onAbandoned) {
         Optional<DatabaseStateMachine> at = registry.serving();
         if (at.isEmpty()) {
@@ -143,11 +143,11 @@ final class InteractiveTransactions {
             // It may lose to plain writes again and again. Those that wait go first.
             turn.ifPresent(own -> unlock(own.grant()));
         }
-        awaitTurn(recorder.touched(), lease.compareTo(LONGEST_TURN) < 0 ? lease : LONGEST_TURN, left, of);
+        awaitTurn(recorder.touched(), lease.compareTo(MAX_TURN) < 0 ? lease : MAX_TURN, left, of);
     }
 
     private <T> void awaitTurn(List<LockRequest.Scope> scopes, Duration lease, int left, Attempt<T> of) {
-        LockRequest request = new LockRequest(scopes, Optional.of(lease), Optional.of(LONGEST_TURN), Optional.empty());
+        LockRequest request = new LockRequest(scopes, Optional.of(lease), Optional.of(MAX_TURN), Optional.empty());
         var unused = request(request, LockHold.Purpose.TURN, of.end()).thenAccept(locked -> {
             Optional<Turn> turn = Optional.empty();
             if (locked instanceof Outcome.Done<LockHandle> done) {
@@ -166,7 +166,7 @@ final class InteractiveTransactions {
     /** Pessimistic: nobody else writes what it has locked, until its entry writes and unlocks. */
     <T> CompletableFuture<Outcome<T>> transact(LockRequest locks, TransactionContext.Body<T> body) {
         CompletableFuture<Void> abandoned = new CompletableFuture<>();
-        return toldOf(end -> lock(locks, body, end, abandoned), () -> abandoned.complete(null));
+        return withCallerFuture(end -> lock(locks, body, end, abandoned), () -> abandoned.complete(null));
     }
 
     private <T> void lock(

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class LockTable {
 
     /** How many of those that block a request are named. */
-    static final int TOLD = 16;
+    static final int MAX_REPORTED_BLOCKERS = 16;
 
     /** Leaves room for 4 million entries a second. Tokens fit into the 53 bits of a JSON number until 2039. */
     private static final int TOKENS_PER_MILLI = 1 << 12;
@@ -155,12 +155,12 @@ final class LockTable {
         }
         boolean isBlocked = isBlocked(hold);
         if (isBlocked && !waits) {
-            throw new DeclinedException(DatabaseError.LOCKED, "blocked by " + blockers(hold, TOLD));
+            throw new DeclinedException(DatabaseError.LOCKED, "blocked by " + blockers(hold, MAX_REPORTED_BLOCKERS));
         }
         if (isBlocked && closesCycle(hold)) {
             throw new DeclinedException(
                     DatabaseError.DEADLOCK,
-                    "deadlock: it would wait for " + blockers(hold, TOLD)
+                    "deadlock: it would wait for " + blockers(hold, MAX_REPORTED_BLOCKERS)
                             + ", which in turn wait for locks that its owner holds: release those, and try again");
         }
         if (!isBlocked) {
@@ -191,7 +191,7 @@ final class LockTable {
                 hold.scopes().stream().map(LockScope::scope).toList(),
                 hold.isHeld()
                         ? List.of()
-                        : blockers(hold, TOLD).stream().map(LockHold::lock).toList());
+                        : blockers(hold, MAX_REPORTED_BLOCKERS).stream().map(LockHold::lock).toList());
     }
 
     /** Adds a lock from a request or a snapshot. */
@@ -246,22 +246,22 @@ final class LockTable {
      * @param granted requests that are granted now
      * @param victims requests that were removed, because they would have waited for each other
      */
-    record Passed(List<LockHold> granted, List<LockHold> victims) {}
+    record ReleaseResult(List<LockHold> granted, List<LockHold> victims) {}
 
     /** Removes these locks, and grants requests that waited for them. */
-    Passed release(Collection<LockHold> gone, Receipt at, long ticks) {
-        Passed passed = new Passed(new ArrayList<>(), new ArrayList<>());
+    ReleaseResult release(Collection<LockHold> gone, Receipt at, long ticks) {
+        ReleaseResult passed = new ReleaseResult(new ArrayList<>(), new ArrayList<>());
         release(gone, at, ticks, passed);
         return passed;
     }
 
-    private void release(Collection<LockHold> gone, Receipt at, long ticks, Passed passed) {
+    private void release(Collection<LockHold> gone, Receipt at, long ticks, ReleaseResult passed) {
         Set<Long> owners = new HashSet<>();
         for (LockHold hold : gone) {
             owners.add(hold.owner());
             holds.remove(hold.lock());
             info = null;
-            waitsNoMore(hold);
+            removeWaiter(hold);
             deadlines.remove(hold);
             count(hold, -1);
             unindex(hold);
@@ -487,7 +487,7 @@ final class LockTable {
         return isInOrder[0];
     }
 
-    private void waitsNoMore(LockHold hold) {
+    private void removeWaiter(LockHold hold) {
         Set<LockHold> there = waiting.get(hold.owner());
         if (there != null && there.remove(hold)) {
             furtherWaiting -= hold.isFirstOfOwner() ? 0 : 1;
@@ -499,7 +499,7 @@ final class LockTable {
 
     private void grant(LockHold hold, Receipt at, long ticks) {
         info = null;
-        waitsNoMore(hold);
+        removeWaiter(hold);
         deadlines.remove(hold);
         unindex(hold);
         markGranted(hold, at, ticks);

@@ -17,7 +17,7 @@ import org.consort.spi.model.StateMachineContext;
  */
 final class OutageMeter {
 
-    private static final long SHORTEST_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MIN_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Later than the rows of a topic expire. */
     private static final int FIRST_CLOCK_TICKS = 5;
 
@@ -64,7 +64,7 @@ final class OutageMeter {
         isMeasuring = isMember && !state.store().expiring().isEmpty();
         if (isMeasuring) {
             long now = context.nanoTime();
-            if (wasMeasuring && now - lastEntryNanos > SHORTEST_NANOS) {
+            if (wasMeasuring && now - lastEntryNanos > MIN_NANOS) {
                 report = Optional.of(outage(revision, TimeUnit.NANOSECONDS.toMillis(now - lastEntryNanos)));
             }
             lastEntryNanos = now;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class RowBudget {
 
     /** More than the history can have without a large transaction. */
-    private static final int MOST_SKIPPED = 1 << 21;
+    private static final int MAX_SKIPPED = 1 << 21;
 
     /** A large transaction may compare, read and delete everything. */
     private static final int PASSES = 3;
@@ -21,23 +21,23 @@ final class RowBudget {
     private static final int CHEAP_BYTES = 16 << 10;
 
     private final long floor;
-    private final long mostRows;
-    private final long mostSkipped;
-    private final long mostBytes;
+    private final long maxRows;
+    private final long maxSkipped;
+    private final long maxBytes;
     private long skipped;
     private int steps;
     private long rows;
     private long bytes;
 
-    private RowBudget(RowStore store, long mostRows, long mostSkipped, long mostBytes) {
+    private RowBudget(RowStore store, long maxRows, long maxSkipped, long maxBytes) {
         this.floor = store.history().floor();
-        this.mostRows = mostRows;
-        this.mostSkipped = mostSkipped;
-        this.mostBytes = mostBytes;
+        this.maxRows = maxRows;
+        this.maxSkipped = maxSkipped;
+        this.maxBytes = maxBytes;
     }
 
     static RowBudget ordinary(RowStore store) {
-        return new RowBudget(store, Transaction.MAX_RANGE_ROWS, MOST_SKIPPED, Transaction.MAX_BYTES);
+        return new RowBudget(store, Transaction.MAX_RANGE_ROWS, MAX_SKIPPED, Transaction.MAX_BYTES);
     }
 
     /** Its result shares the values with the store, so their size costs nothing. */
@@ -48,7 +48,7 @@ final class RowBudget {
         return new RowBudget(
                 store,
                 Transaction.MAX_RANGE_ROWS + PASSES * rows,
-                MOST_SKIPPED + PASSES * (store.limitBytes() / Limits.ROW_HEAP_BYTES),
+                MAX_SKIPPED + PASSES * (store.limitBytes() / Limits.ROW_HEAP_BYTES),
                 Long.MAX_VALUE);
     }
 
@@ -76,20 +76,20 @@ final class RowBudget {
     }
 
     private void skip(@Nullable RowVersion version) {
-        if (version != null && version.revision > floor && ++skipped > mostSkipped) {
+        if (version != null && version.revision > floor && ++skipped > maxSkipped) {
             throw new DeclinedException(
                     DatabaseError.LIMIT,
-                    "the ranges of the transaction pass more than " + mostSkipped
+                    "the ranges of the transaction pass more than " + maxSkipped
                             + " deleted or overwritten rows: use fewer ranges, or compact the history");
         }
     }
 
     /** Counts a row of a range. */
     void visit() {
-        if (++rows > mostRows) {
+        if (++rows > maxRows) {
             throw new DeclinedException(
                     DatabaseError.LIMIT,
-                    "the ranges of the transaction have more than " + mostRows
+                    "the ranges of the transaction have more than " + maxRows
                             + " rows: use smaller ranges in several transactions");
         }
     }
@@ -102,9 +102,9 @@ final class RowBudget {
     /** Counts data that is returned to the caller. */
     void read(long more) {
         bytes += more;
-        if (bytes > mostBytes) {
+        if (bytes > maxBytes) {
             throw new DeclinedException(
-                    DatabaseError.LIMIT, "it reads more than " + mostBytes + " bytes: read the rest separately");
+                    DatabaseError.LIMIT, "it reads more than " + maxBytes + " bytes: read the rest separately");
         }
     }
 }

@@ -21,7 +21,7 @@ final class Semaphores {
 
     private record Permits(TreeSet<LockHold> held, TreeSet<LockHold> waiting) {
 
-        TreeSet<LockHold> like(LockHold permit) {
+        TreeSet<LockHold> setOf(LockHold permit) {
             return permit.isHeld() ? held : waiting;
         }
     }
@@ -32,13 +32,13 @@ final class Semaphores {
     /** Adds a permit. It must be removed before it is granted, and then added again. */
     void add(LockHold permit) {
         all.computeIfAbsent(Name.of(permit), name -> new Permits(new TreeSet<>(), new TreeSet<>()))
-                .like(permit)
+                .setOf(permit)
                 .add(permit);
     }
 
     void remove(LockHold permit) {
         all.computeIfPresent(Name.of(permit), (name, permits) -> {
-            permits.like(permit).remove(permit);
+            permits.setOf(permit).remove(permit);
             return permits.held().isEmpty() && permits.waiting().isEmpty() ? null : permits;
         });
     }

@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
 /** Reads versions of rows, on any thread, concurrently with the thread that writes. */
 final class SnapshotReads {
 
-    private static final int MOST_CONVERTED = 1024;
+    private static final int MAX_CONVERTED = 1024;
 
     private SnapshotReads() {}
 
     /** Converts versions for a reader. A long list converts them when they are read, because rows can take more memory than the store itself. */
     static <S, T> List<T> listOf(List<S> versions, Function<S, T> convert) {
         List<T> computed = ComputedList.map(versions, convert);
-        return computed.size() > MOST_CONVERTED ? computed : List.copyOf(computed);
+        return computed.size() > MAX_CONVERTED ? computed : List.copyOf(computed);
     }
 
     static Row row(RowVersion version) {

@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 final class StateReader {
 
     private static final int NONE = 0;
-    private static final int MOST_TABLES = Limits.TABLES + Limits.RESERVED_TABLES;
-    private static final int MOST_ID_BYTES = 128;
+    private static final int MAX_TABLES = Limits.TABLES + Limits.RESERVED_TABLES;
+    private static final int MAX_ID_BYTES = 128;
     private static final int VERSION_BYTES = 5 * Long.BYTES + 1 + Integer.BYTES;
-    private static final int TOLD_BYTES = 1 << 20;
+    private static final int PROGRESS_INTERVAL_BYTES = 1 << 20;
 
     private final ByteStreamReader in;
     private final Map<Long, Table> tables = new TreeMap<>();
@@ -35,7 +35,7 @@ final class StateReader {
     private final LongConsumer progress;
     private final List<MemberId> writers = new ArrayList<>();
     private long taken;
-    private long told;
+    private long reportedBytes;
     private long revision;
     private long floor;
 
@@ -57,7 +57,7 @@ final class StateReader {
         for (int left = head.getInt(0, Integer.MAX_VALUE); left > 0; left--) {
             store.history().skip(natural(head), natural(head));
         }
-        for (int left = head.getInt(0, MOST_TABLES + Limits.HISTORY_COMMITS); left > 0; left--) {
+        for (int left = head.getInt(0, MAX_TABLES + Limits.HISTORY_COMMITS); left > 0; left--) {
             readTable(head, store);
         }
         LockTable locks = new LockTable(natural(head), head.getLong());
@@ -85,7 +85,7 @@ final class StateReader {
                 created <= revision
                         && quota >= 1
                         && quota <= TableInfo.MAX_QUOTA_BYTES
-                        && (dropped != 0 || store.directory().tables().size() < MOST_TABLES)
+                        && (dropped != 0 || store.directory().tables().size() < MAX_TABLES)
                         && store.directory().get(name) == null,
                 "an invalid table");
         Table table = new Table(name, created, quota);
@@ -138,7 +138,7 @@ final class StateReader {
             RowVersions versions = new RowVersions(table, key);
             rows.add(versions);
             readVersions(versions);
-            tell(length);
+            reportProgress(length);
             if (table.dropped() == 0) {
                 store.adopt(versions);
             }
@@ -150,10 +150,10 @@ final class StateReader {
         return Fields.keyLength(in.fields(Short.BYTES), 0);
     }
 
-    private void tell(int keyBytes) {
+    private void reportProgress(int keyBytes) {
         taken += keyBytes + Limits.ROW_HEAP_BYTES;
-        if (taken - told > TOLD_BYTES) {
-            told = taken;
+        if (taken - reportedBytes > PROGRESS_INTERVAL_BYTES) {
+            reportedBytes = taken;
             progress.accept(taken);
         }
     }
@@ -212,7 +212,7 @@ final class StateReader {
     private @Nullable MemberId readWriter() throws IOException {
         int number = in.count(writers.size() + 1);
         if (number > writers.size()) {
-            writers.add(in.getSection(MOST_ID_BYTES).getId());
+            writers.add(in.getSection(MAX_ID_BYTES).getId());
         }
         return number == 0 ? null : writers.get(number - 1);
     }

@@ -158,7 +158,7 @@ final class Watchers {
             current.adopt(earliest);
             late.adopt(earliest);
         }
-        for (int i = 0; i < HistoryReader.AT_ONCE && !added.isEmpty(); i++) {
+        for (int i = 0; i < HistoryReader.BATCH_SIZE && !added.isEmpty(); i++) {
             Optional.ofNullable(added.poll()).ifPresent(watcher -> admit(watcher, store.history(), revision));
         }
         boolean isAtEnd = current.read(store);

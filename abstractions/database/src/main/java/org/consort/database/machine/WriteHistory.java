@@ -36,7 +36,7 @@ final class WriteHistory {
         }
     }
 
-    private static final int FORGOTTEN_AT_ONCE = 256;
+    private static final int PRUNE_BATCH_SIZE = 256;
     private static final int MASK = Limits.HISTORY_COMMITS - 1;
 
     private final AtomicReferenceArray<@Nullable RowVersion> ring = new AtomicReferenceArray<>(Limits.HISTORY_COMMITS);
@@ -147,8 +147,8 @@ final class WriteHistory {
     }
 
     /** Changes how much memory the writes may take. Group's thread. */
-    void limit(long mostBytes) {
-        limitBytes = mostBytes;
+    void limit(long maxBytes) {
+        limitBytes = maxBytes;
         trim();
     }
 
@@ -157,7 +157,7 @@ final class WriteHistory {
         while (bytes - commitBytes[(int) first & MASK] > limitBytes) {
             dropFirst();
         }
-        forgetRetained(FORGOTTEN_AT_ONCE);
+        forgetRetained(PRUNE_BATCH_SIZE);
     }
 
     /** Raises the floor. {@link #release} drops the writes. Group's thread. */
@@ -167,7 +167,7 @@ final class WriteHistory {
             lastCompacted = Math.max(lastCompacted, slot(kept - 1).revision);
         }
         floor = Math.max(floor, revision);
-        forgetRetained(FORGOTTEN_AT_ONCE);
+        forgetRetained(PRUNE_BATCH_SIZE);
     }
 
     /** Drops the compacted writes up to a revision, which the watches have read. Group's thread. */

@@ -47,19 +47,19 @@ class BadInputTest {
     void times_that_are_negative_or_without_end_are_said_at_once() {
         LockHandle grant = cluster.settled(database.lock(LockRequest.exclusive("seats", KEY)));
         for (Duration time : List.of(Duration.ofSeconds(-1), Duration.ZERO, ENDLESS)) {
-            says("use 1 ms to 3650 days", () -> Outcome.of(database.renew(grant, time)));
-            says("use 1 ms to 3650 days", () -> Transaction.builder().put("seats", KEY, new byte[1], time));
-            says("days", () -> LockRequest.exclusive("seats", KEY).lease(time));
+            assertMessage("use 1 ms to 3650 days", () -> Outcome.of(database.renew(grant, time)));
+            assertMessage("use 1 ms to 3650 days", () -> Transaction.builder().put("seats", KEY, new byte[1], time));
+            assertMessage("days", () -> LockRequest.exclusive("seats", KEY).lease(time));
         }
-        says("days", () -> LockRequest.exclusive("seats", KEY).timeout(Duration.ofMillis(-1)));
+        assertMessage("days", () -> LockRequest.exclusive("seats", KEY).timeout(Duration.ofMillis(-1)));
     }
 
     @Test
     void negative_revisions_are_said_at_once() {
-        says("or 0", () -> Outcome.of(database.putIfRevision("seats", KEY, -1, new byte[1])));
-        says("or 0", () -> Transaction.builder().ifRevision("seats", KEY, -1));
-        says("or 0", () -> Transaction.builder().ifUnchanged("seats", KeyRange.all(), -1));
-        says("revisions start at 1", () -> Watch.from(0, "seats", KeyRange.all()));
+        assertMessage("or 0", () -> Outcome.of(database.putIfRevision("seats", KEY, -1, new byte[1])));
+        assertMessage("or 0", () -> Transaction.builder().ifRevision("seats", KEY, -1));
+        assertMessage("or 0", () -> Transaction.builder().ifUnchanged("seats", KeyRange.all(), -1));
+        assertMessage("revisions start at 1", () -> Watch.from(0, "seats", KeyRange.all()));
     }
 
     @Test
@@ -95,7 +95,7 @@ class BadInputTest {
         assertEquals(0, database.tables().get("seats").rows());
     }
 
-    private static void says(String what, Executable call) {
+    private static void assertMessage(String what, Executable call) {
         String message = assertThrows(IllegalArgumentException.class, call).getMessage();
         assertTrue(message.contains(what), message);
     }

@@ -463,14 +463,14 @@ class TablesTest {
 
     @Test
     void a_watch_hears_every_event_of_its_range_in_order() {
-        Heard heard = new Heard();
+        RecordingListener heard = new RecordingListener();
         b.watch(Watch.of("t", KeyRange.prefix("k")), heard);
         put("k1", "1");
         put("other", "1");
         put("k2", "1");
         cluster.settled(a.delete("t", Key.of("k1")));
         assertEquals(List.of("PUT k1", "PUT k2", "DELETED k1"), heard.all);
-        Heard later = new Heard();
+        RecordingListener later = new RecordingListener();
         b.watch(Watch.from(1, "t", KeyRange.prefix("k")), later);
         cluster.settle();
         assertEquals(heard.all, later.all);
@@ -478,7 +478,7 @@ class TablesTest {
 
     @Test
     void a_watch_that_is_closed_before_its_first_callback_ends() {
-        b.watch(Watch.of("t", KeyRange.all()), new Heard()).close();
+        b.watch(Watch.of("t", KeyRange.all()), new RecordingListener()).close();
         assertTimeoutPreemptively(Duration.ofSeconds(20), cluster::settle);
     }
 
@@ -487,7 +487,7 @@ class TablesTest {
         put("k1", "1");
         cluster.settled(a.compact(a.revision()));
         put("k2", "1");
-        Heard heard = new Heard();
+        RecordingListener heard = new RecordingListener();
         b.watch(Watch.from(1, "t", KeyRange.all()), heard);
         cluster.settle();
         assertEquals(List.of("compacted", "PUT k2"), heard.all);
@@ -507,7 +507,7 @@ class TablesTest {
         try (DatabaseSnapshot early = joiner.snapshotAt(first)) {
             assertEquals("1", early.get("t", Key.of("k1")).orElseThrow().text());
         }
-        Heard heard = new Heard();
+        RecordingListener heard = new RecordingListener();
         joiner.watch(Watch.from(first, "t", KeyRange.all()), heard);
         cluster.settle();
         assertEquals(List.of("PUT k1", "PUT k1", "PUT e", "PUT f"), heard.all);
@@ -552,7 +552,7 @@ class TablesTest {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static final class Heard implements WatchListener {
+    private static final class RecordingListener implements WatchListener {
         private final List<String> all = new ArrayList<>();
 
         @Override

@@ -17,7 +17,7 @@ import org.consort.spi.ByteWriter;
  * one message per gap. A member that knows it writes a report to the log. Messages may be lost, so members repeat them with exponential backoff until
  * the agreement is settled. Then they send nothing.
  *
- * <p>Called on the group's thread, except {@link #standing}.
+ * <p>Called on the group's thread, except {@link #status}.
  */
 final class AgreementState {
 
@@ -25,13 +25,13 @@ final class AgreementState {
      * After this many quiet turns a member whose value has converged repeats its message, and waits longer each time. Until then its report is
      * probably still on its way to the log.
      */
-    private static final int TIMEOUT_TURNS_AT_REST = 2;
+    private static final int CONVERGED_TIMEOUT_TURNS = 2;
 
     /** After this many quiet turns a member whose value has not converged waits longer each time. */
     private static final int TIMEOUT_TURNS = 8;
 
     /** The delay doubles with each turn, up to 128 gaps. */
-    private static final int MOST_DOUBLINGS = 7;
+    private static final int MAX_DOUBLINGS = 7;
 
     private static final int ASLEEP = 0;
 
@@ -40,13 +40,13 @@ final class AgreementState {
     private final GossipContext gossip;
     private final Runnable turns = this::turn;
     private final Runnable answers = this::answer;
-    private volatile Optional<AgreementStatus<?>> standing = Optional.empty();
+    private volatile Optional<AgreementStatus<?>> status = Optional.empty();
     private Optional<ValueDigest> reported = Optional.empty();
-    private boolean isToRetract;
-    private boolean isUnsaid;
-    private boolean isAsked;
+    private boolean mustRetract;
+    private boolean hasUnsent;
+    private boolean isReplyDue;
     private boolean isDropped;
-    private boolean isSaying;
+    private boolean isSending;
     private int quietTurns;
     private int gaps = ASLEEP;
 
@@ -65,8 +65,8 @@ final class AgreementState {
     }
 
     /** The status of the agreement at this member. Any thread. */
-    Optional<AgreementStatus<?>> standing() {
-        return standing;
+    Optional<AgreementStatus<?>> status() {
+        return status;
     }
 
     /** Enters a view, or continues in the view of the machine that this one replaces. */
@@ -74,13 +74,13 @@ final class AgreementState {
         exchange.enter(gossip.view());
         if (isNew) {
             log.enter();
-            isToRetract = false;
-            isUnsaid = !exchange.isVoid();
+            mustRetract = false;
+            hasUnsent = !exchange.isEmpty();
         }
         reported = log.reported(self);
         publish();
-        if (!isAtRest(exchange.rest())) {
-            soon();
+        if (!isQuiescent(exchange.convergedValue())) {
+            scheduleNextTurn();
         }
     }
 
@@ -94,7 +94,7 @@ final class AgreementState {
         if (!exchange.propose(value)) {
             return;
         }
-        isUnsaid = true;
+        hasUnsent = true;
         if (reported.isPresent()) {
             reported = Optional.empty();
             retract();
@@ -102,20 +102,20 @@ final class AgreementState {
         if (gaps == ASLEEP) {
             turn();
         } else {
-            soon();
+            scheduleNextTurn();
         }
     }
 
     /** Checks again whether the value can move, for example after a move function was registered. */
     void reevaluate() {
-        if (!isAtRest(exchange.rest())) {
-            soon();
+        if (!isQuiescent(exchange.convergedValue())) {
+            scheduleNextTurn();
         }
     }
 
     /** @throws DeclinedException unless the settled value is the one that this member holds, with all its proposals */
     void checkSettled() {
-        if (!isSettledAs(exchange.rest())) {
+        if (!isSettledAs(exchange.convergedValue())) {
             throw log.unsettled(gossip.view());
         }
     }
@@ -125,34 +125,34 @@ final class AgreementState {
      *
      * @param asks whether the sender does not know yet that all members hold the same value; members that know it then answer with their value
      */
-    void hear(MemberId from, boolean asks, ByteReader in) {
-        if (exchange.hear(from, in)) {
+    void receive(MemberId from, boolean asks, ByteReader in) {
+        if (exchange.receive(from, in)) {
             publish();
-            soon();
-        } else if (asks && !isAsked && (exchange.isVoid() || exchange.rest().isPresent())) {
-            isAsked = true;
+            scheduleNextTurn();
+        } else if (asks && !isReplyDue && (exchange.isEmpty() || exchange.convergedValue().isPresent())) {
+            isReplyDue = true;
             gossip.call(answers, 1);
         }
     }
 
     private void answer() {
-        isAsked = false;
-        if (gossip.isMember() && !isSaying && !isDropped) {
-            say(false);
+        isReplyDue = false;
+        if (gossip.isMember() && !isSending && !isDropped) {
+            send(false);
         }
     }
 
     /** The log has decided whether the agreement is settled. */
     void decided() {
         log.settled().ifPresent(settled -> exchange.settled(settled.held()));
-        exchange.rest().ifPresent(log::share);
+        exchange.convergedValue().ifPresent(log::share);
         publish();
-        if (gaps == ASLEEP && !isAtRest(exchange.rest())) {
-            soon();
+        if (gaps == ASLEEP && !isQuiescent(exchange.convergedValue())) {
+            scheduleNextTurn();
         }
     }
 
-    private void soon() {
+    private void scheduleNextTurn() {
         quietTurns = 0;
         if (gaps != 1 && gossip.isMember()) {
             call(1);
@@ -170,38 +170,38 @@ final class AgreementState {
         if (!gossip.isMember() || isDropped) {
             return;
         }
-        boolean isNew = isUnsaid && !isSaying || exchange.move();
+        boolean isNew = hasUnsent && !isSending || exchange.move();
         quietTurns = isNew ? 0 : quietTurns + 1;
-        Optional<HeldValue> rest = exchange.rest();
-        int timeoutTurns = rest.isPresent() ? TIMEOUT_TURNS_AT_REST : TIMEOUT_TURNS;
-        boolean isDone = isAtRest(rest);
+        Optional<HeldValue> rest = exchange.convergedValue();
+        int timeoutTurns = rest.isPresent() ? CONVERGED_TIMEOUT_TURNS : TIMEOUT_TURNS;
+        boolean isDone = isQuiescent(rest);
         if (isNew || !isDone && (rest.isEmpty() || quietTurns > timeoutTurns)) {
-            say(!isDone);
+            send(!isDone);
         }
         if (!isNew) {
             report(rest);
-        } else if (isToRetract) {
+        } else if (mustRetract) {
             retract();
         }
         publish();
-        if (!isAtRest(rest)) {
-            call(1 << Math.min(MOST_DOUBLINGS, Math.max(0, quietTurns - timeoutTurns)));
+        if (!isQuiescent(rest)) {
+            call(1 << Math.min(MAX_DOUBLINGS, Math.max(0, quietTurns - timeoutTurns)));
         }
     }
 
-    private void say(boolean asks) {
-        isUnsaid = isSaying;
-        if (isSaying) {
+    private void send(boolean asks) {
+        hasUnsent = isSending;
+        if (isSending) {
             return;
         }
-        isSaying = true;
+        isSending = true;
         ByteWriter out = new ByteWriter().putLong(log.id()).putByte(asks ? 1 : 0);
-        exchange.say(out);
-        gossip.say(out.buffer(), outcome -> {
-            isSaying = false;
-            isUnsaid |= outcome instanceof Outcome.NotExecuted;
-            if (isUnsaid) {
-                soon();
+        exchange.writeMessage(out);
+        gossip.broadcast(out.buffer(), outcome -> {
+            isSending = false;
+            hasUnsent |= outcome instanceof Outcome.NotExecuted;
+            if (hasUnsent) {
+                scheduleNextTurn();
             }
         });
     }
@@ -210,19 +210,19 @@ final class AgreementState {
         Optional<ValueDigest> digest = rest.map(HeldValue::digest);
         if (digest.isPresent() && !digest.equals(reported)) {
             reported = digest;
-            isToRetract = false;
+            mustRetract = false;
             order(RequestCodec.report(
                     log.id(),
                     gossip.view().index(),
                     digest.get(),
                     gossip.reportsFullValue() ? rest : Optional.empty()));
-        } else if (isToRetract) {
+        } else if (mustRetract) {
             retract();
         }
     }
 
     private void retract() {
-        isToRetract = false;
+        mustRetract = false;
         order(RequestCodec.retract(log.id()));
     }
 
@@ -231,16 +231,16 @@ final class AgreementState {
         Consumer<Outcome<ByteBuffer>> then = outcome -> {
             if (outcome instanceof Outcome.NotExecuted) {
                 reported = Optional.empty();
-                isToRetract = true;
-                soon();
+                mustRetract = true;
+                scheduleNextTurn();
             }
         };
         gossip.order(entry, then);
     }
 
     /** Whether there is nothing left to do: the agreement is settled, or nobody has proposed anything. */
-    private boolean isAtRest(Optional<HeldValue> rest) {
-        return !isUnsaid && exchange.isVoid() || isSettledAs(rest);
+    private boolean isQuiescent(Optional<HeldValue> rest) {
+        return !hasUnsent && exchange.isEmpty() || isSettledAs(rest);
     }
 
     private boolean isSettledAs(Optional<HeldValue> rest) {
@@ -251,15 +251,15 @@ final class AgreementState {
     }
 
     private void publish() {
-        Optional<AgreementStatus<?>> shown = log.settled().map(settled -> standing(settled));
-        Optional<AgreementStatus<?>> here = exchange.standing();
+        Optional<AgreementStatus<?>> shown = log.settled().map(settled -> status(settled));
+        Optional<AgreementStatus<?>> here = exchange.status();
         boolean same = here.isEmpty()
                 || shown.isPresent() && shown.get().version() == here.get().version();
-        standing = same ? shown : here;
+        status = same ? shown : here;
     }
 
     /** The status of the agreement with this settled value. */
-    AgreementStatus<?> standing(SettledValue settled) {
+    AgreementStatus<?> status(SettledValue settled) {
         HeldValue held = settled.held();
         return new AgreementStatus<>(
                 held.value(log.kind()),

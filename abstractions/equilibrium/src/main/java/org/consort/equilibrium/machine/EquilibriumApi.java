@@ -75,7 +75,7 @@ final class EquilibriumApi implements Equilibrium {
                 log.name(),
                 log.id(),
                 log.kind(),
-                agreement.standing(),
+                agreement.status(),
                 frozen(log),
                 agreement.exchange().failureReason());
     }
@@ -89,7 +89,7 @@ final class EquilibriumApi implements Equilibrium {
         Object checked = checked(name, kind, value);
         Consumer<Object> check = all -> agreement.exchange().check(all);
         if (orThrow(() -> registry.proposals().add(name, kind, checked, check))) {
-            tell(machine -> machine.proposed(name));
+            notifyMachine(machine -> machine.proposed(name));
         }
     }
 
@@ -118,18 +118,18 @@ final class EquilibriumApi implements Equilibrium {
     }
 
     /** Runs a task on the current state machine. If another machine replaces it meanwhile, the task runs on that one too. */
-    private void tell(Consumer<EquilibriumStateMachine> what) {
-        Optional<EquilibriumStateMachine> told = Optional.empty();
-        for (Optional<EquilibriumStateMachine> at = registry.serving(); !at.equals(told); at = registry.serving()) {
+    private void notifyMachine(Consumer<EquilibriumStateMachine> what) {
+        Optional<EquilibriumStateMachine> notified = Optional.empty();
+        for (Optional<EquilibriumStateMachine> at = registry.serving(); !at.equals(notified); at = registry.serving()) {
             at.ifPresent(machine -> machine.context().execute(() -> what.accept(machine)));
-            told = at;
+            notified = at;
         }
     }
 
     @Override
     @SuppressWarnings("unchecked")
     public <T> Optional<AgreementStatus<T>> status(String name, AgreementKind<T> kind) {
-        return agreementState(name, kind).standing().map(standing -> (AgreementStatus<T>) standing);
+        return agreementState(name, kind).status().map(standing -> (AgreementStatus<T>) standing);
     }
 
     @Override
@@ -143,7 +143,7 @@ final class EquilibriumApi implements Equilibrium {
         SettledSubscription subscription = new SettledSubscription(
                 Names.check("name", name), check(kind), epsilon, (SettledListener<Object>) listener);
         registry.subscriptions().add(subscription);
-        tell(machine -> machine.hears(subscription));
+        notifyMachine(machine -> machine.onSubscribed(subscription));
         return () -> {
             subscription.close();
             registry.subscriptions().remove(subscription);
@@ -188,7 +188,7 @@ final class EquilibriumApi implements Equilibrium {
     @Override
     public Registration register(String name, MoveFunction function) {
         Registration registration = registry.add(Names.check("name", name), function);
-        tell(machine -> machine.moves(name));
+        notifyMachine(machine -> machine.moves(name));
         return registration;
     }
 
@@ -201,7 +201,7 @@ final class EquilibriumApi implements Equilibrium {
         all.put("equilibrium.malformed", counters.malformed.toString());
         all.put("equilibrium.refused", counters.refused.toString());
         all.put("equilibrium.reported", counters.reported.toString());
-        all.put("equilibrium.said", counters.said.toString());
+        all.put("equilibrium.said", counters.sent.toString());
         all.put("equilibrium.settled", counters.settled.toString());
         return all;
     }

@@ -5,7 +5,7 @@ import org.consort.models.ModelCounters;
 
 /** The counters that this model adds. Any thread. */
 final class EquilibriumCounters extends ModelCounters {
-    final LongAdder said = new LongAdder();
+    final LongAdder sent = new LongAdder();
     final LongAdder reported = new LongAdder();
     final LongAdder settled = new LongAdder();
     final LongAdder early = new LongAdder();

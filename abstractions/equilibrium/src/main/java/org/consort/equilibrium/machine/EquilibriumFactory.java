@@ -19,8 +19,8 @@ public final class EquilibriumFactory implements ModelFactory {
     static final String NAME = "equilibrium";
 
     private static final String GAP = "gap.ms";
-    private static final long GAP_BY_DEFAULT = 10;
-    private static final long LONGEST_GAP = 60_000;
+    private static final long DEFAULT_GAP = 10;
+    private static final long MAX_GAP = 60_000;
     private static final long MILLI = 1_000_000L;
 
     /** Called by the service runtime or the service loader. */
@@ -44,6 +44,6 @@ public final class EquilibriumFactory implements ModelFactory {
     @Override
     public Model create(Settings settings, Group group) {
         Settings known = settings.allow(List.of(GAP));
-        return new EquilibriumModel(group, known.number(GAP, GAP_BY_DEFAULT, 1, LONGEST_GAP) * MILLI);
+        return new EquilibriumModel(group, known.number(GAP, DEFAULT_GAP, 1, MAX_GAP) * MILLI);
     }
 }

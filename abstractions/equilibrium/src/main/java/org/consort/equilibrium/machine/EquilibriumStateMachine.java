@@ -31,7 +31,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
 
     private final LocalRegistry registry;
     private final HostLink host;
-    private final Set<Runnable> askers = ConcurrentHashMap.newKeySet();
+    private final Set<Runnable> pendingQueries = ConcurrentHashMap.newKeySet();
     private volatile EquilibriumState state = new EquilibriumState();
     private volatile boolean stopped;
     private Receipt receipt = new Receipt(0, 0);
@@ -59,13 +59,13 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
         CompletableFuture<Outcome<T>> answer = context().future();
         Runnable over = () -> answer.complete(
                 new Outcome.NotExecuted<>(Outcome.Reason.NOT_A_MEMBER, "this node is no longer in the group"));
-        askers.add(over);
+        pendingQueries.add(over);
         context().execute(() -> {
-            if (askers.remove(over)) {
+            if (pendingQueries.remove(over)) {
                 question.get().thenAccept(answer::complete);
             }
         });
-        if (stopped && askers.remove(over)) {
+        if (stopped && pendingQueries.remove(over)) {
             over.run();
         }
         return answer;
@@ -113,7 +113,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
         state.add(agreement);
         agreement.enter(true, self());
         if (registry.isVisible(this)) {
-            takeUp(agreement);
+            applyLocalProposals(agreement);
         }
         return Responses.number(entry.index());
     }
@@ -133,7 +133,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
                         kind,
                         kind instanceof CustomKind own
                                 ? () -> registry.moveFunction(own.function())
-                                : () -> Optional.of(MovementRule::meetHalfWay)));
+                                : () -> Optional.of(MovementRule::midpoint)));
     }
 
     private ByteBuffer drop(ByteReader in) {
@@ -188,16 +188,16 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
     private void decide(AgreementState agreement) {
         Optional<SettledValue> before = agreement.log().settled();
         agreement.log().decide(host.view(), receipt);
-        tell(agreement, before);
+        notifySubscriptions(agreement, before);
         agreement.decided();
     }
 
     /** Notifies the subscriptions of what has changed. */
-    private void tell(AgreementState agreement, Optional<SettledValue> before) {
+    private void notifySubscriptions(AgreementState agreement, Optional<SettledValue> before) {
         Optional<SettledValue> now = agreement.log().settled();
         if (now.isPresent() && !now.equals(before)) {
             registry.counters().settled.increment();
-            subscriptions(agreement).forEach(each -> each.settled(context(), agreement.standing(now.get())));
+            subscriptions(agreement).forEach(each -> each.settled(context(), agreement.status(now.get())));
         } else if (now.isEmpty() && before.isPresent()) {
             subscriptions(agreement).forEach(each -> each.revoked(context(), receipt));
         }
@@ -226,7 +226,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
             Optional<AgreementState> agreement = state.get(in.getLong());
             boolean asks = in.getFlag();
             if (agreement.isPresent() && entry.length() <= Limits.ENTRY_BYTES) {
-                agreement.get().hear(entry.sender(), asks, in);
+                agreement.get().receive(entry.sender(), asks, in);
             } else {
                 // The message arrived before the entry that opens the agreement, or after the one that dropped it. A
                 // sender that gets no answer repeats it.
@@ -267,7 +267,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
     }
 
     /** Takes the proposals that this node made before this machine or the agreement existed. */
-    private void takeUp(AgreementState agreement) {
+    private void applyLocalProposals(AgreementState agreement) {
         AgreementLog log = agreement.log();
         LocalProposals proposals = registry.proposals();
         Optional<Object> more = agreement.exchange().proposed().isPresent()
@@ -277,10 +277,10 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
     }
 
     /** Notifies a new subscription of the values that are settled now. Group's thread. */
-    void hears(SettledSubscription subscription) {
+    void onSubscribed(SettledSubscription subscription) {
         for (AgreementState agreement : state.all()) {
             if (subscription.isOf(agreement.log())) {
-                agreement.log().settled().ifPresent(now -> subscription.settled(context(), agreement.standing(now)));
+                agreement.log().settled().ifPresent(now -> subscription.settled(context(), agreement.status(now)));
             }
         }
     }
@@ -302,7 +302,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
         for (AgreementState agreement : List.copyOf(state.all())) {
             Optional<SettledValue> before = agreement.log().settled();
             agreement.enter(isNew, self());
-            tell(agreement, before);
+            notifySubscriptions(agreement, before);
         }
         if (registry.reaches(this, view) || begins && registry.isVisible(this)) {
             serve();
@@ -311,15 +311,15 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
 
     private void serve() {
         registry.serve(this);
-        List.copyOf(state.all()).forEach(this::takeUp);
-        registry.subscriptions().forEach(this::hears);
+        List.copyOf(state.all()).forEach(this::applyLocalProposals);
+        registry.subscriptions().forEach(this::onSubscribed);
     }
 
     @Override
     public void stop() {
         stopped = true;
-        for (Runnable over : askers) {
-            if (askers.remove(over)) {
+        for (Runnable over : pendingQueries) {
+            if (pendingQueries.remove(over)) {
                 context().callback(over);
             }
         }

@@ -11,7 +11,7 @@ import org.consort.View;
 interface GossipContext {
 
     /** Sends a message to all members. Any of them may miss it. */
-    void say(ByteBuffer message, Consumer<Outcome<ByteBuffer>> then);
+    void broadcast(ByteBuffer message, Consumer<Outcome<ByteBuffer>> then);
 
     /** Submits an entry to the log. */
     void order(ByteBuffer entry, Consumer<Outcome<ByteBuffer>> then);

@@ -32,7 +32,7 @@ interface GossipExchange {
      *
      * @return whether it contains anything new
      */
-    boolean hear(MemberId from, ByteReader in);
+    boolean receive(MemberId from, ByteReader in);
 
     /**
      * Moves this member's value towards the values of the others.
@@ -42,19 +42,19 @@ interface GossipExchange {
     boolean move();
 
     /** Writes the message that this member sends. */
-    void say(ByteWriter out);
+    void writeMessage(ByteWriter out);
 
     /** The value of this member, once it has converged: it has nothing new to send, and all others have sent the same value. Empty before. */
-    Optional<HeldValue> rest();
+    Optional<HeldValue> convergedValue();
 
     /** Whether no member has proposed anything, as far as this one knows. */
-    boolean isVoid();
+    boolean isEmpty();
 
     /** The log has settled on this value, now or in the past. */
     void settled(HeldValue held);
 
     /** The status as this member sees it; {@link AgreementStatus#settled} is always empty. Empty if nothing was proposed. */
-    Optional<AgreementStatus<?>> standing();
+    Optional<AgreementStatus<?>> status();
 
     /** Why this member's value does not move, as a message for operators; empty if it does. Any thread. */
     String failureReason();

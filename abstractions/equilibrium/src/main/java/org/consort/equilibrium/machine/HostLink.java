@@ -51,8 +51,8 @@ final class HostLink implements GossipContext {
     }
 
     @Override
-    public void say(ByteBuffer message, Consumer<Outcome<ByteBuffer>> then) {
-        counters.said.increment();
+    public void broadcast(ByteBuffer message, Consumer<Outcome<ByteBuffer>> then) {
+        counters.sent.increment();
         submit(message, Delivery.BEST_EFFORT, then);
     }
 

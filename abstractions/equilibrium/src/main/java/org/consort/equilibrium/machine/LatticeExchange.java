@@ -25,8 +25,8 @@ final class LatticeExchange implements GossipExchange {
 
     private final MemberId self;
     private final Set<MemberId> others = new TreeSet<>();
-    private final Set<MemberId> alike = new TreeSet<>();
-    private LatticeElement mine = LatticeElement.NONE;
+    private final Set<MemberId> agreeing = new TreeSet<>();
+    private LatticeElement ownProposals = LatticeElement.NONE;
     private LatticeElement waiting = LatticeElement.NONE;
     private LatticeElement learned = LatticeElement.NONE;
     private volatile LatticeElement held = LatticeElement.NONE;
@@ -40,14 +40,14 @@ final class LatticeExchange implements GossipExchange {
         others.clear();
         view.members().stream().map(org.consort.Member::id).forEach(others::add);
         others.remove(self);
-        alike.retainAll(others);
+        agreeing.retainAll(others);
         learn();
     }
 
     @Override
     public boolean propose(Object value) {
         LatticeElement all = waiting.join(LatticeElement.of((Map<?, ?>) value, self.name()));
-        mine = mine.join(all);
+        ownProposals = ownProposals.join(all);
         boolean isNew = !held.contains(all);
         if (isNew) {
             waiting = all;
@@ -57,11 +57,11 @@ final class LatticeExchange implements GossipExchange {
     }
 
     @Override
-    public boolean hear(MemberId from, ByteReader in) {
-        LatticeElement said = LatticeElement.read(in);
+    public boolean receive(MemberId from, ByteReader in) {
+        LatticeElement received = LatticeElement.read(in);
         in.atEnd();
-        boolean grows = grow(held.join(said));
-        boolean isNew = said.equals(held) && alike.add(from);
+        boolean grows = grow(held.join(received));
+        boolean isNew = received.equals(held) && agreeing.add(from);
         learn();
         return grows || isNew;
     }
@@ -71,12 +71,12 @@ final class LatticeExchange implements GossipExchange {
             return false;
         }
         held = next;
-        alike.clear();
+        agreeing.clear();
         return true;
     }
 
     private void learn() {
-        if (alike.containsAll(others)) {
+        if (agreeing.containsAll(others)) {
             learned = held;
         }
     }
@@ -97,19 +97,19 @@ final class LatticeExchange implements GossipExchange {
     }
 
     @Override
-    public void say(ByteWriter out) {
+    public void writeMessage(ByteWriter out) {
         held.write(out);
     }
 
     @Override
-    public Optional<HeldValue> rest() {
-        return isLearned() && alike.containsAll(others) && held.contains(waiting) && !held.isEmpty()
+    public Optional<HeldValue> convergedValue() {
+        return isLearned() && agreeing.containsAll(others) && held.contains(waiting) && !held.isEmpty()
                 ? Optional.of(held)
                 : Optional.empty();
     }
 
     @Override
-    public boolean isVoid() {
+    public boolean isEmpty() {
         return held.isEmpty() && waiting.isEmpty();
     }
 
@@ -120,7 +120,7 @@ final class LatticeExchange implements GossipExchange {
     }
 
     @Override
-    public Optional<AgreementStatus<?>> standing() {
+    public Optional<AgreementStatus<?>> status() {
         if (learned.isEmpty()) {
             return Optional.empty();
         }
@@ -152,14 +152,14 @@ final class LatticeExchange implements GossipExchange {
 
     @Override
     public Optional<Object> proposed() {
-        return mine.isEmpty() ? Optional.empty() : Optional.of(mine.value(new MaxMap()));
+        return ownProposals.isEmpty() ? Optional.empty() : Optional.of(ownProposals.value(new MaxMap()));
     }
 
     @Override
     public Consumer<ByteWriter> save() {
         LatticeElement shown = learned;
         LatticeElement all = held.join(waiting);
-        LatticeElement own = mine;
+        LatticeElement own = ownProposals;
         return out -> {
             shown.write(out);
             all.write(out);
@@ -177,7 +177,7 @@ final class LatticeExchange implements GossipExchange {
         if (in.getFlag()) {
             MemberId owner = in.getId();
             LatticeElement proposed = LatticeElement.read(in);
-            mine = owner.equals(self) ? proposed : LatticeElement.NONE;
+            ownProposals = owner.equals(self) ? proposed : LatticeElement.NONE;
         }
         if (!held.contains(learned)) {
             throw new MalformedException("the learned value is not contained in the held one");

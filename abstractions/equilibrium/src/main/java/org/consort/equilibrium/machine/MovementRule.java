@@ -19,7 +19,7 @@ final class MovementRule {
 
     private final AgreementKind<?> kind;
     private final Supplier<Optional<MoveFunction>> moveFunction;
-    private volatile String trouble = "";
+    private volatile String failureReason = "";
 
     /** @param moveFunction the function that moves the value; empty while it is not registered at this node */
     MovementRule(AgreementKind<?> kind, Supplier<Optional<MoveFunction>> moveFunction) {
@@ -28,7 +28,7 @@ final class MovementRule {
     }
 
     /** Moves to the middle of the smallest and the greatest value. Two members that have both heard from a third are half as far apart afterwards. */
-    static double meetHalfWay(double own, double[] others) {
+    static double midpoint(double own, double[] others) {
         DoubleSummaryStatistics hull = hull(own, others);
         return NumberTable.middle(hull.getMin(), hull.getMax());
     }
@@ -66,7 +66,7 @@ final class MovementRule {
     NumberReport approach(NumberReport own, double[] held) {
         Optional<MoveFunction> moves = moveFunction.get();
         if (moves.isEmpty()) {
-            trouble = "move function '" + ((CustomKind) kind).function()
+            failureReason = "move function '" + ((CustomKind) kind).function()
                     + "' is not registered on this node, so the node only follows the others: register it here too";
             return own.holdNothing();
         }
@@ -90,19 +90,19 @@ final class MovementRule {
         try {
             double to = moves.move(from, held.clone());
             if (to >= hull.getMin() && to <= hull.getMax()) {
-                trouble = "";
+                failureReason = "";
                 return to;
             }
-            trouble = "a move function moved from " + from + " to " + to + ", which is not between " + hull.getMin()
+            failureReason = "a move function moved from " + from + " to " + to + ", which is not between " + hull.getMin()
                     + " and " + hull.getMax() + ": it must stay between the values of the members";
         } catch (Throwable e) {
-            trouble = "a move function failed: " + e;
+            failureReason = "a move function failed: " + e;
         }
         return from;
     }
 
     String failureReason() {
-        return trouble;
+        return failureReason;
     }
 
     /**

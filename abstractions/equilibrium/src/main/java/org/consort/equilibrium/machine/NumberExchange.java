@@ -74,7 +74,7 @@ final class NumberExchange implements GossipExchange {
     }
 
     @Override
-    public boolean hear(MemberId from, ByteReader in) {
+    public boolean receive(MemberId from, ByteReader in) {
         NumberReport report = NumberReport.read(in);
         in.atEnd();
         long known = reports.getOrDefault(from, NumberReport.SILENT).number();
@@ -155,12 +155,12 @@ final class NumberExchange implements GossipExchange {
     }
 
     @Override
-    public void say(ByteWriter out) {
+    public void writeMessage(ByteWriter out) {
         own().write(out);
     }
 
     @Override
-    public Optional<HeldValue> rest() {
+    public Optional<HeldValue> convergedValue() {
         if (!isComplete() || !next().equals(own())) {
             return Optional.empty();
         }
@@ -169,7 +169,7 @@ final class NumberExchange implements GossipExchange {
     }
 
     @Override
-    public boolean isVoid() {
+    public boolean isEmpty() {
         boolean holdsNone = reports.values().stream().noneMatch(NumberReport::holds);
         return holdsNone && (reports.isEmpty() && last == null || isComplete() && next().equals(own()));
     }
@@ -180,7 +180,7 @@ final class NumberExchange implements GossipExchange {
     }
 
     @Override
-    public Optional<AgreementStatus<?>> standing() {
+    public Optional<AgreementStatus<?>> status() {
         NumberTable all = table();
         if (!all.isHeld()) {
             return Optional.empty();

@@ -13,7 +13,7 @@ final class SettledSubscription {
     private final AgreementKind<?> kind;
     private final double epsilon;
     private final SettledListener<Object> listener;
-    private volatile boolean told;
+    private volatile boolean wasNotified;
     private volatile boolean closed;
 
     SettledSubscription(String name, AgreementKind<?> kind, double epsilon, SettledListener<Object> listener) {
@@ -35,14 +35,14 @@ final class SettledSubscription {
     @SuppressWarnings("unchecked")
     void settled(StateMachineContext context, AgreementStatus<?> standing) {
         if (standing.spread() <= epsilon) {
-            told = true;
+            wasNotified = true;
             call(context, () -> listener.settled((AgreementStatus<Object>) standing));
         }
     }
 
     void revoked(StateMachineContext context, Receipt receipt) {
-        if (told) {
-            told = false;
+        if (wasNotified) {
+            wasNotified = false;
             call(context, () -> listener.revoked(receipt));
         }
     }

@@ -22,7 +22,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
 
     static final long GAP = 1_000;
     private static final long LOG_DELAY = GAP;
-    private static final int MOST_EVENTS = 2_000_000;
+    private static final int MAX_EVENTS = 2_000_000;
 
     /**
      * The conditions of the network for messages outside the log.
@@ -87,7 +87,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
     public void settle() {
         nodes.forEach(RecordingContext::settle);
         for (int count = 0; !events.isEmpty(); count++) {
-            if (count > MOST_EVENTS) {
+            if (count > MAX_EVENTS) {
                 throw new AssertionError("the members never stop sending");
             }
             next();

@@ -85,7 +85,7 @@ final class Convergence {
 
     private static ByteReader said(Cluster.Node node) {
         ByteWriter out = new ByteWriter();
-        exchange(node).say(out);
+        exchange(node).writeMessage(out);
         return ByteReader.of(out.buffer());
     }
 

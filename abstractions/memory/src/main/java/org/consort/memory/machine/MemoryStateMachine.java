@@ -166,7 +166,7 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
         }
         Receipt receipt = receipt(entry);
         for (int i = 0; i < passed.size(); i++) {
-            tell(passed.get(i), new Outcome.Done<>(receipt, new BarrierResult(entry.index(), i)));
+            replyTo(passed.get(i), new Outcome.Done<>(receipt, new BarrierResult(entry.index(), i)));
         }
         return Responses.number(passed.size() - 1);
     }
@@ -186,7 +186,7 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
         in.atEnd();
         state.barriers()
                 .remove(name, arrival -> arrival.member().equals(entry.sender()))
-                .forEach(arrival -> tell(
+                .forEach(arrival -> replyTo(
                         arrival,
                         new Outcome.Rejected<>(
                                 MemoryError.WITHDRAWN, "this node withdrew from barrier '" + name + "'")));
@@ -207,10 +207,10 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
         state.barriers()
                 .remove(barrier, arrival -> arrival.member().equals(entry.sender()) && which.test(arrival))
                 .forEach(arrival ->
-                        tell(arrival, new Outcome.Unknown<>("its arrival at '" + barrier + "' was abandoned")));
+                        replyTo(arrival, new Outcome.Unknown<>("its arrival at '" + barrier + "' was abandoned")));
     }
 
-    private void tell(BarrierArrival arrival, Outcome<BarrierResult> reply) {
+    private void replyTo(BarrierArrival arrival, Outcome<BarrierResult> reply) {
         arrival.takeCaller().ifPresent(caller -> {
             registry.barrierCallers().remove(caller);
             context().complete(() -> caller.future().complete(reply));
@@ -245,7 +245,7 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
     private void leaveBarriers() {
         for (Barriers.Barrier barrier : state.barriers().all()) {
             barrier.arrivals()
-                    .forEach(arrival -> tell(
+                    .forEach(arrival -> replyTo(
                             arrival,
                             new Outcome.Unknown<>(
                                     "this incarnation of the member ended while it was waiting at barrier '"

@@ -23,7 +23,7 @@ final class Watcher {
 
     static final int EVENT_BYTES = 128;
 
-    private static final int AT_ONCE = 256;
+    private static final int BATCH_SIZE = 256;
 
     /**
      * Something to report to the listener.
@@ -87,12 +87,12 @@ final class Watcher {
         WatchCursor.of(watch).startAt(index);
         // A callback that was scheduled in the previous incarnation may never run.
         awake.set(true);
-        machine.context().callback(() -> tell(machine));
+        machine.context().callback(() -> drainEvents(machine));
     }
 
     /** Up to this index there are no more events than those already in the queue. */
     void reached(MemoryStateMachine machine, long index) {
-        tellMissed(machine);
+        reportMissed(machine);
         add(machine, new Event(Kind.REACHED, index, List.of(), 0));
     }
 
@@ -113,11 +113,11 @@ final class Watcher {
             missed = event.index();
             return;
         }
-        tellMissed(machine);
+        reportMissed(machine);
         add(machine, event);
     }
 
-    private void tellMissed(MemoryStateMachine machine) {
+    private void reportMissed(MemoryStateMachine machine) {
         if (missed > 0) {
             add(machine, new Event(Kind.MISSED, missed, List.of(), 0));
             missed = 0;
@@ -132,15 +132,15 @@ final class Watcher {
 
     private void wake(MemoryStateMachine machine) {
         if (!closed && !awake.get() && awake.compareAndSet(false, true)) {
-            machine.context().callback(() -> tell(machine));
+            machine.context().callback(() -> drainEvents(machine));
         }
     }
 
-    private void tell(MemoryStateMachine machine) {
+    private void drainEvents(MemoryStateMachine machine) {
         awake.set(false);
         // The next state machine begins after the events of this one, so report all of them first.
         int most = registry.serving().filter(machine::equals).isPresent() && !machine.isStopped()
-                ? AT_ONCE
+                ? BATCH_SIZE
                 : Integer.MAX_VALUE;
         try {
             for (int i = 0; i < most && !closed; i++) {
@@ -149,7 +149,7 @@ final class Watcher {
                     return;
                 }
                 queuedBytes.addAndGet(-event.bytes());
-                tell(machine, event);
+                deliverEvent(machine, event);
             }
             wake(machine);
         } catch (Throwable e) {
@@ -159,7 +159,7 @@ final class Watcher {
         }
     }
 
-    private void tell(MemoryStateMachine machine, Event event) {
+    private void deliverEvent(MemoryStateMachine machine, Event event) {
         long told = watch.notifiedIndex();
         switch (event.kind()) {
             case REACHED -> WatchCursor.of(watch).moveTo(Math.max(told, event.index()));
@@ -168,18 +168,18 @@ final class Watcher {
                     skip(told, event.index());
                 }
             }
-            case OVERFLOWED -> machine.context().execute(() -> tellMissed(machine));
+            case OVERFLOWED -> machine.context().execute(() -> reportMissed(machine));
             case MISSED -> skip(told, event.index());
             default -> {
                 if (event.index() > told) {
                     WatchCursor.of(watch).moveTo(event.index());
-                    hear(event);
+                    notifyListener(event);
                 }
             }
         }
     }
 
-    private void hear(Event event) {
+    private void notifyListener(Event event) {
         if (event.kind() == Kind.DROPPED) {
             listener.dropped(event.index());
         } else {

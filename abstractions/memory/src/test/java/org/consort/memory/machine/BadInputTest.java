@@ -30,16 +30,16 @@ class BadInputTest {
 
     @Test
     void a_length_that_is_none_is_said_at_once() {
-        says("read 0 to 65536", () -> Outcome.of(region.getVolatile(0, -1)));
-        says("read 0 to 65536", () -> Outcome.of(region.getAcquire(0, Region.MAX_READ_BYTES + 1)));
-        says("a length of at least 1", () -> RegionWatch.of("r", 0, 0));
+        assertMessage("read 0 to 65536", () -> Outcome.of(region.getVolatile(0, -1)));
+        assertMessage("read 0 to 65536", () -> Outcome.of(region.getAcquire(0, Region.MAX_READ_BYTES + 1)));
+        assertMessage("a length of at least 1", () -> RegionWatch.of("r", 0, 0));
     }
 
     @Test
     void a_bound_of_staleness_that_is_none_is_said_however_it_is_made() {
-        says("use 0 to", () -> new StalenessBound.Age(Duration.ofSeconds(Long.MAX_VALUE)));
-        says("use 0 to", () -> StalenessBound.within(Duration.ofMillis(-1)));
-        says("use 0 or more", () -> new StalenessBound.Behind(-1));
+        assertMessage("use 0 to", () -> new StalenessBound.Age(Duration.ofSeconds(Long.MAX_VALUE)));
+        assertMessage("use 0 to", () -> StalenessBound.within(Duration.ofMillis(-1)));
+        assertMessage("use 0 or more", () -> new StalenessBound.Behind(-1));
     }
 
     @Test
@@ -49,7 +49,7 @@ class BadInputTest {
         assertEquals(0, region.getLong(0));
     }
 
-    private static void says(String what, Executable call) {
+    private static void assertMessage(String what, Executable call) {
         String message = assertThrows(IllegalArgumentException.class, call).getMessage();
         assertTrue(message.contains(what), message);
     }

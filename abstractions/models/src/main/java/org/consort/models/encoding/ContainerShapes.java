@@ -53,7 +53,7 @@ final class ContainerShapes {
 
         @Override
         public Object read(ValueReader in) {
-            return ScalarShapes.Boxed.isThere(in) ? Optional.ofNullable(part.read(in)) : Optional.empty();
+            return ScalarShapes.Boxed.readIsPresent(in) ? Optional.ofNullable(part.read(in)) : Optional.empty();
         }
 
         @Override

@@ -65,7 +65,7 @@ final class RecordShape implements Shape {
 
     @Override
     public @Nullable Object read(ValueReader in) {
-        if (!ScalarShapes.Boxed.isThere(in)) {
+        if (!ScalarShapes.Boxed.readIsPresent(in)) {
             return null;
         }
 

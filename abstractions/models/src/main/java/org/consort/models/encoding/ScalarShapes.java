@@ -60,7 +60,7 @@ final class ScalarShapes {
 
         @Override
         public @Nullable Object read(ValueReader in) {
-            return isThere(in) ? shape.read(in) : null;
+            return readIsPresent(in) ? shape.read(in) : null;
         }
 
         @Override
@@ -68,7 +68,7 @@ final class ScalarShapes {
             shape.check(seen);
         }
 
-        static boolean isThere(ValueReader in) {
+        static boolean readIsPresent(ValueReader in) {
             return in.fields.getFlag();
         }
     }
@@ -135,7 +135,7 @@ final class ScalarShapes {
     }
 
     private static void numbers(Map<Class<?>, Shape> all) {
-        all.put(boolean.class, new Plain((v, o) -> o.fields().putFlag((Boolean) v), Boxed::isThere));
+        all.put(boolean.class, new Plain((v, o) -> o.fields().putFlag((Boolean) v), Boxed::readIsPresent));
         all.put(byte.class, new Plain((v, o) -> o.fields().putByte((Byte) v), r -> (byte) r.fields.getByte()));
         all.put(short.class, new Plain((v, o) -> o.fields().putShort((Short) v), r -> (short) r.fields.getShort()));
         all.put(char.class, new Plain((v, o) -> o.fields().putShort((Character) v), r -> (char) r.fields.getShort()));

@@ -42,7 +42,7 @@ final class Shapes {
         } else if (type.isArray()) {
             return ContainerShapes.array(type.getComponentType(), of(type.getComponentType()));
         }
-        throw unfit(
+        throw unsupported(
                 type,
                 "use primitives, String, byte[], enums, records, DTOs, Optional, List, Set or Map with type arguments, arrays of these, or java.time");
     }
@@ -61,10 +61,10 @@ final class Shapes {
         } else if (raw == Map.class) {
             return ContainerShapes.map(of(arguments[0]), of(arguments[1]));
         }
-        throw unfit(type, "the supported generic types are Optional, List, Set, Map and records");
+        throw unsupported(type, "the supported generic types are Optional, List, Set, Map and records");
     }
 
-    static IllegalArgumentException unfit(Type type, String instead) {
+    static IllegalArgumentException unsupported(Type type, String instead) {
         return new IllegalArgumentException("type " + type.getTypeName() + " can't be encoded: " + instead
                 + "; or supply your own encoding or codec");
     }

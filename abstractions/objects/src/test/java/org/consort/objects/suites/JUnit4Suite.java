@@ -20,12 +20,12 @@ final class JUnit4Suite {
                 .map(name -> DynamicTest.dynamicTest(name, () -> run(Request.method(type, name), 1)));
     }
 
-    static void run(Request request, int leastTests) {
+    static void run(Request request, int minTests) {
         Result result = new JUnitCore().run(request);
         if (!result.wasSuccessful()) {
             throw new AssertionError(
                     result.getFailures().toString(), result.getFailures().get(0).getException());
         }
-        assertTrue(result.getRunCount() >= leastTests, "only " + result.getRunCount() + " tests ran");
+        assertTrue(result.getRunCount() >= minTests, "only " + result.getRunCount() + " tests ran");
     }
 }

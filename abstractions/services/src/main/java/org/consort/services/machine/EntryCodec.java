@@ -14,7 +14,7 @@ final class EntryCodec {
     static final int REPLICATE = 2;
     static final int RETIRE = 3;
     static final int STATE = 4;
-    static final int SAID = 5;
+    static final int REPLICA_MESSAGE = 5;
     static final int REMOVE = 6;
 
     /** An ID, followed by the fields of a {@link #CALL}. */
@@ -71,8 +71,8 @@ final class EntryCodec {
         return entry(REMOVE, 0).putText(service).buffer();
     }
 
-    static ByteBuffer said(String service, long generation, ByteBuffer message) {
-        return entry(SAID, message.remaining())
+    static ByteBuffer replicaMessage(String service, long generation, ByteBuffer message) {
+        return entry(REPLICA_MESSAGE, message.remaining())
                 .putText(service)
                 .putLong(generation)
                 .putRaw(message)

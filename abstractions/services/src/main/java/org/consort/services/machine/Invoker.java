@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class Invoker {
 
     /** How long a method may take to complete the future that it has returned. */
-    private static final long LONGEST_MINUTES = 5;
+    private static final long MAX_MINUTES = 5;
 
     /** In a request, the services that wait for the call follow the signature, each after this separator. */
     private static final String SEPARATOR = "\n";
@@ -180,13 +180,13 @@ final class Invoker {
             // Wait for the result: the next call must not start before this one is complete.
             return encode.apply(
                     value != null && method.isAsynchronous()
-                            ? Blocking.get(Futures.of(value, method), LONGEST_MINUTES, TimeUnit.MINUTES)
+                            ? Blocking.get(Futures.of(value, method), MAX_MINUTES, TimeUnit.MINUTES)
                             : value);
         } catch (InvocationTargetException | ExecutionException e) {
             return ResultCodec.thrown(e.getCause() == null ? e : e.getCause());
         } catch (TimeoutException e) {
             return ResultCodec.thrown(new TimeoutException("the future that " + method.signature()
-                    + " returned did not complete within " + LONGEST_MINUTES + " minutes"));
+                    + " returned did not complete within " + MAX_MINUTES + " minutes"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return ResultCodec.thrown(e);

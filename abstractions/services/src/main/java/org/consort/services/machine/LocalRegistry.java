@@ -127,12 +127,12 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
             kept.put(spec.name(), progress.fields());
         }
         spec.encoding().ifPresent(own -> encodings.put(own.name(), own));
-        tell(spec.name());
+        notifyMachine(spec.name());
         return () -> {
             if (present.latest() == object && registered.remove(spec.name(), present)) {
                 present.close();
                 kept.values().removeIf(ObjectProgress::isStale);
-                tell(spec.name());
+                notifyMachine(spec.name());
             }
         };
     }
@@ -147,7 +147,7 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
     }
 
     /** Notifies the listeners of the present services. Callback thread. */
-    void shown(ServicesStateMachine machine) {
+    void notifyListeners(ServicesStateMachine machine) {
         if (!listeners.isEmpty() && serving().filter(now -> now == machine).isPresent()) {
             Map<String, ServiceInfo> list = machine.list();
             // One that fails keeps the others from nothing.
@@ -155,7 +155,7 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
         }
     }
 
-    private CompletableFuture<ServiceInfo> toldOf(CompletableFuture<ServiceInfo> live, Group group) {
+    private CompletableFuture<ServiceInfo> callerFuture(CompletableFuture<ServiceInfo> live, Group group) {
         // The group's futures throw if a callback waits for them. There may be no context yet to create one.
         CompletableFuture<ServiceInfo> told = group.joined().newIncompleteFuture();
         var unused = live.whenCompleteAsync(
@@ -187,7 +187,7 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
         serving().ifPresentOrElse(machine -> machine.context().complete(task), task);
     }
 
-    private void tell(String name) {
+    private void notifyMachine(String name) {
         serving().ifPresent(machine -> machine.context().execute(() -> machine.changed(name)));
     }
 
@@ -207,7 +207,7 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
     /** Completes on the callback thread when the registered object serves. */
     CompletableFuture<ServiceInfo> live(String name, Group group) {
         return registered(name)
-                .map(object -> toldOf(object.live(), group))
+                .map(object -> callerFuture(object.live(), group))
                 .orElseGet(() -> CallbackFuture.failed(new IllegalArgumentException(
                         "no object of service '" + name + "' is registered on this node")));
     }

@@ -52,8 +52,8 @@ final class MethodVersions {
                 .filter(method -> !method.getValue().equals(methods.get(method.getKey())))
                 .map(Map.Entry::getKey)
                 .map(method -> (methods.containsKey(method)
-                                ? "the parameters of " + shown(method) + " have changed"
-                                : "the method " + shown(method) + " is missing")
+                                ? "the parameters of " + displayName(method) + " have changed"
+                                : "the method " + displayName(method) + " is missing")
                         + ", so this object can't replay the calls of service '" + service
                         + "': keep that method as it was, and give a new method a new name")
                 .findFirst();
@@ -91,12 +91,12 @@ final class MethodVersions {
         if (versions.size() > 1) {
             return Optional.of(new EntryCodec.Refusal(
                     Outcome.Reason.REFUSED,
-                    "not all objects of service '" + service + "' have the same method " + shown(method)
+                    "not all objects of service '" + service + "' have the same method " + displayName(method)
                             + ": update all of them first"));
         } else if (versions.get(0).isEmpty()) {
             return Optional.of(new EntryCodec.Refusal(
                     method.startsWith(Invoker.JSON) ? Outcome.Reason.NO_SUCH_TARGET : Outcome.Reason.REFUSED,
-                    "service '" + service + "' has no method '" + shown(method) + "', only " + names()));
+                    "service '" + service + "' has no method '" + displayName(method) + "', only " + names()));
         }
         called.put(method, versions.get(0).orElseThrow());
         return Optional.empty();
@@ -105,11 +105,11 @@ final class MethodVersions {
     private List<String> names() {
         return offered.values().iterator().next().keySet().stream()
                 .filter(method -> !method.contains("("))
-                .map(MethodVersions::shown)
+                .map(MethodVersions::displayName)
                 .toList();
     }
 
-    private static String shown(String method) {
+    private static String displayName(String method) {
         return method.replace(Invoker.JSON, "");
     }
 

@@ -98,7 +98,7 @@ final class ObjectExecutor {
                 executed.add(operation, registered.invoker().invoke(call.request()));
             }
             Optional<ByteBuffer> result = executed.result(operation);
-            tell(() -> service.executed(call, result));
+            runOnGroupThread(() -> service.executed(call, result));
         });
     }
 
@@ -129,7 +129,7 @@ final class ObjectExecutor {
                 }
             }
             SpeculativeResult attempt = new SpeculativeResult(calls.subList(0, results.size()), results, change());
-            tell(() -> service.attempted(this, attempt));
+            runOnGroupThread(() -> service.attempted(this, attempt));
         });
     }
 
@@ -152,7 +152,7 @@ final class ObjectExecutor {
     void capture(long through) {
         post(() -> {
             byte[] state = save(registered);
-            tell(() -> service.captured(this, through, state));
+            runOnGroupThread(() -> service.captured(this, through, state));
         });
     }
 
@@ -164,7 +164,7 @@ final class ObjectExecutor {
         return out.toByteArray();
     }
 
-    private void tell(Runnable event) {
+    private void runOnGroupThread(Runnable event) {
         context.execute(() -> {
             if (!over) {
                 event.run();
@@ -188,7 +188,7 @@ final class ObjectExecutor {
             // The step may have changed the object without recording it.
             executed.clear();
             String why = "its object failed in a method that must not fail: " + e;
-            tell(() -> service.failed(this, why));
+            runOnGroupThread(() -> service.failed(this, why));
         }
     }
 }

@@ -11,17 +11,17 @@ import org.consort.spi.MalformedException;
 /** The chunks that a member has received of a state, and the operations that the log has added since it asked for the state. */
 final class ObjectStateFetch {
 
-    private static final int MOST_BYTES = Limits.STATE_BYTES + 2 * Limits.OPERATION_BYTES;
+    private static final int MAX_BYTES = Limits.STATE_BYTES + 2 * Limits.OPERATION_BYTES;
 
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final List<ServiceOperation> since = new ArrayList<>();
     private long sinceBytes;
     private boolean failed;
-    private int quiet;
+    private int idleTicks;
 
     void add(byte[] chunk) {
-        quiet = 0;
-        failed |= bytes.size() + chunk.length > MOST_BYTES;
+        idleTicks = 0;
+        failed |= bytes.size() + chunk.length > MAX_BYTES;
         if (!failed) {
             bytes.writeBytes(chunk);
         }
@@ -39,7 +39,7 @@ final class ObjectStateFetch {
 
     /** Called every half second. True if the fetch has failed, or no chunk has arrived for ten seconds. */
     boolean isStalled() {
-        return failed || ++quiet > 20;
+        return failed || ++idleTicks > 20;
     }
 
     /** Loads the state after the last chunk. Returns false if the state is invalid, or there were too many operations meanwhile. */

@@ -16,17 +16,17 @@ final class ObjectStateOffers {
     private record Fetch(MemberId to, String service) {}
 
     private final StateMachineContext context;
-    private final Runnable later;
+    private final Runnable scheduleRetry;
     private final Map<Fetch, ObjectStateOffer> all = new LinkedHashMap<>();
 
     /**
      * Creates an empty collection.
      *
-     * @param later schedules a call of {@link #goOn}
+     * @param scheduleRetry schedules a call of {@link #resubmit}
      */
-    ObjectStateOffers(StateMachineContext context, Runnable later) {
+    ObjectStateOffers(StateMachineContext context, Runnable scheduleRetry) {
         this.context = context;
-        this.later = later;
+        this.scheduleRetry = scheduleRetry;
     }
 
     void begin(ObjectStateOffer offer) {
@@ -35,7 +35,7 @@ final class ObjectStateOffers {
     }
 
     /** Submits again what was not ordered. */
-    void goOn() {
+    void resubmit() {
         all.values().forEach(offer -> offer.kept().ifPresent(chunk -> send(offer, chunk)));
     }
 
@@ -63,7 +63,7 @@ final class ObjectStateOffers {
         }
         if (!(outcome instanceof Outcome.Done)) {
             offer.keep(chunk);
-            later.run();
+            scheduleRetry.run();
         } else if (offer.isOver()) {
             all.remove(fetch(offer));
         } else {

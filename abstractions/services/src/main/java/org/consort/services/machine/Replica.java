@@ -64,6 +64,6 @@ record Replica(
                 since,
                 donor,
                 in.getInt(),
-                ServiceProperties.read(in.getBytes(ServiceProperties.MOST_BYTES)));
+                ServiceProperties.read(in.getBytes(ServiceProperties.MAX_BYTES)));
     }
 }

@@ -26,9 +26,9 @@ final class ReplicaRegistration {
     private Optional<byte[]> initial = Optional.empty();
     private Optional<RegisteredObject> served = Optional.empty();
     private boolean capturing;
-    private boolean asking;
+    private boolean isSubmitting;
     private boolean leaving;
-    private int waits;
+    private int waitedTicks;
 
     ReplicaRegistration(ServicesStateMachine machine, String name) {
         this.machine = machine;
@@ -51,9 +51,9 @@ final class ReplicaRegistration {
             leave();
         }
         initial = Optional.empty();
-        waits = 0;
+        waitedTicks = 0;
         service().ifPresent(service -> service.settle(machine.index()));
-        look();
+        reconcile();
     }
 
     private void leave() {
@@ -93,7 +93,7 @@ final class ReplicaRegistration {
 
     /** Called every half second while anything is pending. */
     void tick() {
-        if (isStateMissing() && ++waits >= TIMEOUT_TICKS) {
+        if (isStateMissing() && ++waitedTicks >= TIMEOUT_TICKS) {
             object().ifPresent(object -> object.live()
                     .completeExceptionally(new IllegalStateException(ReplicatedService.whyStateMissing(name))));
         }
@@ -102,14 +102,14 @@ final class ReplicaRegistration {
                         .flatMap(ReplicatedService::fetch)
                         .filter(ObjectStateFetch::isStalled)
                         .isPresent()) {
-            ask(EntryCodec.retire(name, false));
+            submit(EntryCodec.retire(name, false));
         }
-        look();
+        reconcile();
     }
 
     /** Whether the log agrees with what this member has. */
     private boolean isSettled() {
-        if (asking || leaving) {
+        if (isSubmitting || leaving) {
             return false;
         } else if (object().isPresent()) {
             return isLive() && isDescribed();
@@ -118,15 +118,15 @@ final class ReplicaRegistration {
     }
 
     /** Compares what this member has with what the log says, and submits an entry if they differ. */
-    void look() {
+    void reconcile() {
         if (served.isPresent() && !served.equals(object())) {
             leave();
         }
         if (!isStateMissing()) {
-            waits = 0;
+            waitedTicks = 0;
             object().ifPresent(RegisteredObject::expectLive);
         }
-        if (asking || !machine.isMember()) {
+        if (isSubmitting || !machine.isMember()) {
             return;
         }
         Optional<Replica> replica = replica();
@@ -137,9 +137,9 @@ final class ReplicaRegistration {
             leaving = false;
             dormant();
         } else if (isLost(replica.get())) {
-            ask(EntryCodec.retire(name, isCurrent()));
+            submit(EntryCodec.retire(name, isCurrent()));
         } else if (!isDescribed()) {
-            ask(EntryCodec.replicate(request(true)));
+            submit(EntryCodec.replicate(request(true)));
         }
         armIfNeeded();
     }
@@ -174,9 +174,9 @@ final class ReplicaRegistration {
 
     private void dormant() {
         if (!isCurrent()) {
-            ask(EntryCodec.retire(name, false));
+            submit(EntryCodec.retire(name, false));
         } else if (object().isPresent()) {
-            ask(EntryCodec.replicate(request(true)));
+            submit(EntryCodec.replicate(request(true)));
         }
     }
 
@@ -185,10 +185,10 @@ final class ReplicaRegistration {
             if (founds() && object().get().descriptor().stateful() && initial.isEmpty()) {
                 capture(object().get());
             } else if (!isStateMissing()) {
-                ask(EntryCodec.replicate(request(true)));
+                submit(EntryCodec.replicate(request(true)));
             }
         } else if (isStateful() && isCurrent()) {
-            ask(EntryCodec.replicate(request(false)));
+            submit(EntryCodec.replicate(request(false)));
         }
     }
 
@@ -243,21 +243,21 @@ final class ReplicaRegistration {
         if (object().equals(Optional.of(by))) {
             initial = state;
         }
-        look();
+        reconcile();
     }
 
-    private void ask(ByteBuffer entry) {
-        if (asking) {
+    private void submit(ByteBuffer entry) {
+        if (isSubmitting) {
             return;
         }
-        asking = true;
+        isSubmitting = true;
         var unused = machine.context()
                 .submit(entry, Delivery.ATOMIC)
-                .thenAccept(outcome -> machine.context().execute(() -> asked(outcome)));
+                .thenAccept(outcome -> machine.context().execute(() -> onSubmitted(outcome)));
     }
 
-    private void asked(Outcome<ByteBuffer> outcome) {
-        asking = false;
+    private void onSubmitted(Outcome<ByteBuffer> outcome) {
+        isSubmitting = false;
         if (outcome.isDone() && !Responses.isWaiting(outcome)) {
             if (Responses.outcome(outcome) instanceof Outcome.Failure<?> refused) {
                 object().ifPresent(object -> {
@@ -265,7 +265,7 @@ final class ReplicaRegistration {
                     object.live().completeExceptionally(new IllegalStateException(refused.detail()));
                 });
             } else {
-                look();
+                reconcile();
             }
         }
         armIfNeeded();

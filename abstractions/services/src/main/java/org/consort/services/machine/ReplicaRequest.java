@@ -42,7 +42,7 @@ record ReplicaRequest(
         ServiceDescriptor descriptor = ServiceDescriptor.read(in);
         int flags = in.getByte();
         long generation = in.getLong();
-        ServiceProperties properties = ServiceProperties.read(in.getBytes(ServiceProperties.MOST_BYTES));
+        ServiceProperties properties = ServiceProperties.read(in.getBytes(ServiceProperties.MAX_BYTES));
         return new ReplicaRequest(
                 descriptor,
                 (flags & OBJECT) != 0,

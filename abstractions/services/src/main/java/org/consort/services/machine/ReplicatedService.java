@@ -46,10 +46,10 @@ final class ReplicatedService implements ReplicationContext {
     private Optional<ObjectStateFetch> fetch = Optional.empty();
     private Optional<ObjectExecutor> attempting = Optional.empty();
     private Optional<String> refusal = Optional.empty();
-    private volatile ServiceInfo shown;
-    private volatile boolean isShownMissing;
-    private List<MemberId> told = List.of();
-    private List<MemberId> toldPresent = List.of();
+    private volatile ServiceInfo publishedInfo;
+    private volatile boolean isPublishedAsMissing;
+    private List<MemberId> reportedReplicas = List.of();
+    private List<MemberId> reportedMembers = List.of();
 
     ReplicatedService(ServicesStateMachine machine, ServiceDescriptor descriptor, ReplicationAlgorithm algorithm) {
         this.machine = machine;
@@ -57,7 +57,7 @@ final class ReplicatedService implements ReplicationContext {
         this.ids = new CallIds(machine::resultUnknown);
         this.replication = algorithm.create(this);
         this.serviceState = new ServiceState(descriptor.stateful());
-        this.shown = descriptor.info(0, List.of());
+        this.publishedInfo = descriptor.info(0, List.of());
     }
 
     ServiceDescriptor descriptor() {
@@ -145,7 +145,7 @@ final class ReplicatedService implements ReplicationContext {
                     Outcome.Reason.REFUSED,
                     "service '" + descriptor.name() + "' uses the encoding '" + descriptor.encoding()
                             + "', but the call uses '" + encoding + "'"));
-        } else if (told.isEmpty()) {
+        } else if (reportedReplicas.isEmpty()) {
             return Optional.of(new EntryCodec.Refusal(
                     Outcome.Reason.NO_SUCH_TARGET,
                     isStateMissing()
@@ -216,7 +216,7 @@ final class ReplicatedService implements ReplicationContext {
      * @return the response to that member
      */
     ByteBuffer replicate(MemberId member, ReplicaRequest request, long index) {
-        boolean here = machine.isHere(member);
+        boolean here = machine.isLocal(member);
         Optional<String> clash = incompatibility(request);
         if (clash.isPresent()) {
             return Responses.notExecuted(Outcome.Reason.REFUSED, clash.get());
@@ -269,10 +269,10 @@ final class ReplicatedService implements ReplicationContext {
         replication = machine.algorithm(descriptor.algorithm()).create(this);
         serviceState.drop();
         serviceState = new ServiceState(descriptor.stateful());
-        told = List.of();
+        reportedReplicas = List.of();
         attempting = Optional.empty();
         replicas.put(Replica.live(member, index, request.properties()));
-        if (machine.isHere(member)) {
+        if (machine.isLocal(member)) {
             serviceState.begin(request.initial(), List.of());
         }
         machine.counters().founded.increment();
@@ -297,7 +297,7 @@ final class ReplicatedService implements ReplicationContext {
             return;
         }
         MemberId member = found.get().member();
-        boolean here = machine.isHere(member);
+        boolean here = machine.isLocal(member);
         if (here) {
             fetch.ifPresent(half -> half.add(chunk.bytes()));
         }
@@ -316,8 +316,8 @@ final class ReplicatedService implements ReplicationContext {
         }
     }
 
-    void said(MemberId by, ByteReader message, long index) {
-        if (!told.contains(by)) {
+    void onReplicaMessage(MemberId by, ByteReader message, long index) {
+        if (!reportedReplicas.contains(by)) {
             return;
         }
         try {
@@ -347,17 +347,17 @@ final class ReplicatedService implements ReplicationContext {
         if (!serves) {
             serviceState.detach();
         }
-        if (replicas.all().stream().noneMatch(replica -> machine.isHere(replica.member()))) {
+        if (replicas.all().stream().noneMatch(replica -> machine.isLocal(replica.member()))) {
             fetch = Optional.empty();
         }
         attach();
-        if (!live.equals(told) || !machine.present().equals(toldPresent)) {
-            told = live;
-            toldPresent = machine.present();
-            replication.changed(live, toldPresent, index);
+        if (!live.equals(reportedReplicas) || !machine.present().equals(reportedMembers)) {
+            reportedReplicas = live;
+            reportedMembers = machine.present();
+            replication.changed(live, reportedMembers, index);
         }
-        show();
-        machine.registration(descriptor.name()).look();
+        publishInfo();
+        machine.registration(descriptor.name()).reconcile();
     }
 
     /** Starts this member's object if it may serve. */
@@ -373,7 +373,7 @@ final class ReplicatedService implements ReplicationContext {
                     .ifPresent(object -> {
                         serviceState.attach(new ObjectExecutor(object, machine.context(), this));
                         machine.registration(descriptor.name()).attached(object);
-                        show();
+                        publishInfo();
                         object.live().complete(info());
                     });
         }
@@ -408,7 +408,7 @@ final class ReplicatedService implements ReplicationContext {
         by.registered().live().completeExceptionally(new IllegalStateException(why));
         if (serviceState.executor().filter(executor -> executor == by).isPresent()) {
             serviceState.detach();
-            machine.registration(descriptor.name()).look();
+            machine.registration(descriptor.name()).reconcile();
         }
     }
 
@@ -471,7 +471,7 @@ final class ReplicatedService implements ReplicationContext {
 
     @Override
     public void send(ByteBuffer message) {
-        machine.say(this, message);
+        machine.send(this, message);
     }
 
     @Override
@@ -517,18 +517,18 @@ final class ReplicatedService implements ReplicationContext {
         }
     }
 
-    private void show() {
-        isShownMissing = isStateMissing() && !serviceState.isCurrent();
+    private void publishInfo() {
+        isPublishedAsMissing = isStateMissing() && !serviceState.isCurrent();
         ServiceInfo now = descriptor.info(generation, replicas.info());
-        if (!now.equals(shown)) {
-            shown = now;
-            machine.shown();
+        if (!now.equals(publishedInfo)) {
+            publishedInfo = now;
+            machine.notifyListeners();
         }
     }
 
     /** The service as users see it. Any thread. */
     ServiceInfo info() {
-        ServiceInfo last = shown;
+        ServiceInfo last = publishedInfo;
         String why =
                 machine.registered(last.name()).map(RegisteredObject::status).orElse("");
         return new ServiceInfo(
@@ -539,6 +539,6 @@ final class ReplicatedService implements ReplicationContext {
                 last.replicas(),
                 calls.get(),
                 mismatches.get(),
-                why.isEmpty() && isShownMissing ? whyStateMissing(last.name()) : why);
+                why.isEmpty() && isPublishedAsMissing ? whyStateMissing(last.name()) : why);
     }
 }

@@ -24,7 +24,7 @@ import org.consort.spi.MalformedException;
  */
 record ServiceProperties(byte[] bytes, Map<String, Object> values) {
 
-    static final int MOST_BYTES = 1 << 15;
+    static final int MAX_BYTES = 1 << 15;
     static final ServiceProperties NONE = new ServiceProperties(new byte[0], Map.of());
 
     private static final PlainEncoding ENCODING = new PlainEncoding();
@@ -55,7 +55,7 @@ record ServiceProperties(byte[] bytes, Map<String, Object> values) {
      * @throws IllegalArgumentException if they are too large
      */
     static ServiceProperties of(Map<String, Object> given) {
-        BoundedOutput out = new BoundedOutput(MOST_BYTES);
+        BoundedOutput out = new BoundedOutput(MAX_BYTES);
         try {
             for (Map.Entry<String, Object> each : new TreeMap<>(given).entrySet()) {
                 boolean collection = each.getValue() instanceof Collection<?>;

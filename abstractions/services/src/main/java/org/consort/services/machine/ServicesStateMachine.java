@@ -45,16 +45,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
 
-    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long SAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long RECONCILE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long RESEND_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long LOOK = 1;
-    private static final long SAY = 2;
+    private static final long RECONCILE = 1;
+    private static final long RESEND = 2;
     private static final long WATCH = 3;
 
     /** A message of a service's algorithm that was not ordered. */
-    private record Unsaid(ReplicatedService service, long generation, ByteBuffer message) {}
+    private record UnsentMessage(ReplicatedService service, long generation, ByteBuffer message) {}
 
     private final LocalRegistry registry;
     private final Map<String, ReplicatedService> services = new ConcurrentSkipListMap<>();
@@ -62,11 +62,11 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     private final Map<Long, PendingCall> awaiting = new TreeMap<>();
     private final Set<RegisteredObject> busy = new LinkedHashSet<>();
     private final ObjectStateOffers offers;
-    private List<Unsaid> unsaid = new ArrayList<>();
+    private List<UnsentMessage> unsent = new ArrayList<>();
     private List<MemberId> present = List.of();
     private long index;
     private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
-    private final AtomicBoolean showing = new AtomicBoolean();
+    private final AtomicBoolean notificationScheduled = new AtomicBoolean();
     private volatile boolean joined;
     private boolean armed;
 
@@ -93,7 +93,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
      * Whether an event of the log concerns the state that this node keeps: that of this member or, while the node applies its log after a restart, that of its
      * previous incarnation.
      */
-    boolean isHere(MemberId member) {
+    boolean isLocal(MemberId member) {
         return member.equals(self()) || !isMember() && member.name().equals(self().name());
     }
 
@@ -153,10 +153,10 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
                 service(chunk.service()).ifPresent(service -> service.chunk(entry.sender(), chunk, index));
                 yield NOTHING;
             }
-            case EntryCodec.SAID -> {
+            case EntryCodec.REPLICA_MESSAGE -> {
                 Optional<ReplicatedService> service = service(in.getText(Limits.NAME_BYTES));
                 long generation = in.getLong();
-                service.filter(s -> s.generation() == generation).ifPresent(s -> s.said(entry.sender(), in, index));
+                service.filter(s -> s.generation() == generation).ifPresent(s -> s.onReplicaMessage(entry.sender(), in, index));
                 yield NOTHING;
             }
             default -> throw new MalformedException("an entry of an unknown kind");
@@ -192,7 +192,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         service.state().drop();
         services.remove(name);
         registration(name).changed();
-        shown();
+        notifyListeners();
     }
 
     /** An endpoint ends with its only object. Its name belongs to one run of one framework, so it would otherwise stay forever. */
@@ -263,7 +263,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         if (awaited.isEmpty()) {
             order(caller, encoding, request);
         } else if (!awaited.get().whenLive(() -> order(caller, encoding, request), stopped)) {
-            tell(
+            failCall(
                     caller,
                     new NotExecutedException(
                             Outcome.Reason.BUSY,
@@ -304,7 +304,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         if (entry.isLocal()) {
             registry.callers()
                     .take(token)
-                    .ifPresent(caller -> tell(caller, new NotExecutedException(why.reason(), why.detail())));
+                    .ifPresent(caller -> failCall(caller, new NotExecutedException(why.reason(), why.detail())));
         }
         return NOTHING;
     }
@@ -323,7 +323,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
             }
         }
         if (registry.algorithm(request.descriptor().algorithm()).isEmpty()) {
-            context().eject(self(), lacks(request.descriptor()));
+            context().eject(self(), missingAlgorithmReason(request.descriptor()));
             return NOTHING;
         }
         if (service == null) {
@@ -334,7 +334,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         return service.replicate(entry.sender(), request, index);
     }
 
-    private String lacks(ServiceDescriptor descriptor) {
+    private String missingAlgorithmReason(ServiceDescriptor descriptor) {
         return "service '" + descriptor.name() + "' is replicated by '" + descriptor.algorithm()
                 + "', which isn't installed on this node: install it; installed algorithms: " + registry.algorithms();
     }
@@ -356,13 +356,13 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         offers.retain(present);
         if (isMember()) {
             registry.handOver(this);
-            registry.names().forEach(name -> registration(name).look());
+            registry.names().forEach(name -> registration(name).reconcile());
         }
         if (joins && isMember()) {
             // After this event, the member's submissions are accepted.
             context().execute(() -> {
                 joined = true;
-                shown();
+                notifyListeners();
             });
         }
     }
@@ -378,15 +378,15 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
             checkRunningCalls();
             return;
         }
-        if (token == SAY) {
-            List<Unsaid> again = unsaid;
-            unsaid = new ArrayList<>();
-            again.forEach(each -> say(each.service(), each.generation(), each.message()));
+        if (token == RESEND) {
+            List<UnsentMessage> again = unsent;
+            unsent = new ArrayList<>();
+            again.forEach(each -> send(each.service(), each.generation(), each.message()));
             return;
         }
         armed = false;
         List.copyOf(registrations.values()).forEach(ReplicaRegistration::tick);
-        offers.goOn();
+        offers.resubmit();
     }
 
     /** Checks an object for a stalled call once a second, until it has nothing to do. */
@@ -407,7 +407,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     }
 
     private void timeOut(PendingCall caller, RunningCall stalled) {
-        tell(
+        failCall(
                 caller,
                 new OutcomeUnknownException(
                         "service '" + caller.service() + "' did not answer in time; " + stalled.why()));
@@ -417,7 +417,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     void arm() {
         if (!armed && isMember()) {
             armed = true;
-            context().callAfter(AGAIN_NANOS, LOOK);
+            context().callAfter(RECONCILE_NANOS, RECONCILE);
         }
     }
 
@@ -433,11 +433,11 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     }
 
     /** Submits a message of an algorithm, and repeats it until it is ordered. */
-    void say(ReplicatedService service, ByteBuffer message) {
-        say(service, service.generation(), message);
+    void send(ReplicatedService service, ByteBuffer message) {
+        send(service, service.generation(), message);
     }
 
-    private void say(ReplicatedService service, long generation, ByteBuffer message) {
+    private void send(ReplicatedService service, long generation, ByteBuffer message) {
         boolean live = service.replica(self())
                 .filter(replica -> replica.is(Role.READY))
                 .isPresent();
@@ -445,21 +445,21 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
             return;
         }
         var unused = context()
-                .submit(EntryCodec.said(service.descriptor().name(), generation, message), Delivery.ATOMIC)
+                .submit(EntryCodec.replicaMessage(service.descriptor().name(), generation, message), Delivery.ATOMIC)
                 .thenAccept(outcome -> {
                     if (outcome instanceof Outcome.NotExecuted<?> no) {
-                        context().execute(() -> submissionFailed(new Unsaid(service, generation, message), no));
+                        context().execute(() -> submissionFailed(new UnsentMessage(service, generation, message), no));
                     }
                 });
     }
 
-    private void submissionFailed(Unsaid one, Outcome.NotExecuted<?> why) {
+    private void submissionFailed(UnsentMessage one, Outcome.NotExecuted<?> why) {
         if (why.reason() == Outcome.Reason.TOO_LARGE) {
             one.service().submissionFailed("its state change is too large for the group: " + why.detail());
         } else {
-            unsaid.add(one);
-            if (unsaid.size() == 1) {
-                context().callAfter(SAY_NANOS, SAY);
+            unsent.add(one);
+            if (unsent.size() == 1) {
+                context().callAfter(RESEND_NANOS, RESEND);
             }
         }
     }
@@ -483,7 +483,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
 
     /** Ends a repeated call. */
     void resultUnknown(PendingCall caller) {
-        tell(
+        failCall(
                 caller,
                 new OutcomeUnknownException(
                         "a call with this ID was accepted before. It is still running, or its result is no longer kept. Do not repeat it with a new ID"));
@@ -492,7 +492,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     void lost(long call, String why) {
         PendingCall caller = awaiting.remove(call);
         if (caller != null) {
-            tell(caller, new OutcomeUnknownException(why));
+            failCall(caller, new OutcomeUnknownException(why));
         }
     }
 
@@ -504,7 +504,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         }
     }
 
-    private void tell(PendingCall caller, ConsortException failure) {
+    private void failCall(PendingCall caller, ConsortException failure) {
         if (failure instanceof NotExecutedException) {
             registry.counters().refused.increment();
         } else {
@@ -527,11 +527,11 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     }
 
     /** The services or their replicas have changed. Listeners get the last of the changes that were made before they were called. */
-    void shown() {
-        if (joined && !showing.getAndSet(true)) {
+    void notifyListeners() {
+        if (joined && !notificationScheduled.getAndSet(true)) {
             context().callback(() -> {
-                showing.set(false);
-                registry.shown(this);
+                notificationScheduled.set(false);
+                registry.notifyListeners(this);
             });
         }
     }
@@ -569,7 +569,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
             ReplicationAlgorithm algorithm =
                     registry.algorithm(descriptor.algorithm()).orElse(null);
             if (algorithm == null) {
-                throw new IOException(lacks(descriptor));
+                throw new IOException(missingAlgorithmReason(descriptor));
             }
             return new ReplicatedService(this, descriptor, algorithm);
         });
@@ -582,7 +582,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
             services.clear();
             registrations.clear();
             offers.clear();
-            unsaid.clear();
+            unsent.clear();
             saved.services()
                     .forEach(service -> services.put(service.descriptor().name(), service));
         });

@@ -68,14 +68,14 @@ record ExportedService(
                 .orElse(ServiceSpec.ACTIVE);
         Object group = properties.apply(GROUP);
         if (group == null) {
-            throw wrong(object, GROUP + " is missing: it names the group whose members replicate the service");
+            throw notExported(object, GROUP + " is missing: it names the group whose members replicate the service");
         }
         checkIntents(object, properties);
         Class<?> type = type(object, properties);
         Object name = properties.apply(NAME);
         String results = String.valueOf(properties.apply(RESULTS));
         if (!List.of("null", "reported", "compared").contains(results)) {
-            throw wrong(object, RESULTS + " is '" + results + "'; it must be reported or compared");
+            throw notExported(object, RESULTS + " is '" + results + "'; it must be reported or compared");
         }
         return new ExportedService(
                 type,
@@ -107,7 +107,7 @@ record ExportedService(
                     new ExportedService(type, object, group, name, ServiceSpec.HOT_STANDBY, Map.of(STATELESS, true)));
         }
         if (endpoints.isEmpty()) {
-            throw wrong(object, INTERFACES + " names none of the interfaces with which it is registered");
+            throw notExported(object, INTERFACES + " names none of the interfaces with which it is registered");
         }
         return endpoints;
     }
@@ -116,7 +116,7 @@ record ExportedService(
         var unused = Intents.timeout(properties);
         List<String> missing = Intents.missing(properties);
         if (!missing.isEmpty()) {
-            throw wrong(
+            throw notExported(
                     object,
                     "it requires the intents " + missing + ", but Consort implements only " + Intents.BASIC + " and "
                             + Intents.ASYNC);
@@ -126,7 +126,7 @@ record ExportedService(
     private static String defaultName(Object object, Class<?> type) {
         String name = type.getName().replace('$', '.');
         if (!name.matches("[A-Za-z0-9._]{1,64}")) {
-            throw wrong(
+            throw notExported(
                     object,
                     NAME + " is missing, and '" + name
                             + "' is not a valid name: set it to 1 to 64 characters of [A-Za-z0-9._-]");
@@ -154,7 +154,7 @@ record ExportedService(
     private static Class<?> type(Object object, Function<String, @Nullable Object> properties) {
         List<Class<?>> found = exported(object, properties);
         if (found.size() != 1) {
-            throw wrong(
+            throw notExported(
                     object,
                     INTERFACES + " is " + strings(properties.apply(INTERFACES)) + ", which names " + found.size()
                             + " interfaces of " + strings(properties.apply(Constants.OBJECTCLASS))
@@ -193,7 +193,7 @@ record ExportedService(
         return value == null ? List.of() : List.of(value.toString());
     }
 
-    private static IllegalArgumentException wrong(Object object, String what) {
+    private static IllegalArgumentException notExported(Object object, String what) {
         return new IllegalArgumentException("service " + object.getClass().getName() + " is not exported: " + what);
     }
 }

@@ -73,7 +73,7 @@ final class ActiveReplication implements Replication {
         if (awaited.containsKey(call.index())) {
             keep(call.index(), result);
             if (sendsResults()) {
-                tell(call.index(), result);
+                sendResult(call.index(), result);
             }
         }
         digest = digest.with(result);
@@ -92,7 +92,7 @@ final class ActiveReplication implements Replication {
             digest = Digest.WHOLE;
         }
         if (sendsResults() && context.isIdle()) {
-            tellAll();
+            sendAwaitedResults();
         }
     }
 
@@ -120,7 +120,7 @@ final class ActiveReplication implements Replication {
                 .buffer());
     }
 
-    private void tell(long call, ByteBuffer result) {
+    private void sendResult(long call, ByteBuffer result) {
         context.send(message(RESULT, call, Integer.BYTES + result.remaining())
                 .putBytes(result)
                 .buffer());
@@ -134,11 +134,11 @@ final class ActiveReplication implements Replication {
      * Answers the calls that the last speaker may have left unanswered. A call whose result is not known here, because the object started after it,
      * is reported as lost.
      */
-    private void tellAll() {
+    private void sendAwaitedResults() {
         for (long call : List.copyOf(awaited.keySet())) {
             ByteBuffer result = results.get(call);
             if (result != null) {
-                tell(call, result);
+                sendResult(call, result);
             } else if (context.isIdle()) {
                 context.send(message(LOST, call, 0).buffer());
             }
@@ -200,7 +200,7 @@ final class ActiveReplication implements Replication {
                 .filter(call -> !awaited.containsKey(call))
                 .forEach(this::drop);
         if (sendsResults() && (!spoke || hasStopped)) {
-            tellAll();
+            sendAwaitedResults();
         }
     }
 

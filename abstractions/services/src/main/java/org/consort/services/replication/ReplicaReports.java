@@ -49,11 +49,11 @@ final class ReplicaReports {
         if (polls.size() > MARKS) {
             polls.pollFirstEntry();
         }
-        return wrong(poll, replicas);
+        return diverged(poll, replicas);
     }
 
     /** The digest of the majority of replicas is right. If all have reported and there is no majority, that of the longest-serving replica is. */
-    private static List<MemberId> wrong(Poll poll, List<MemberId> replicas) {
+    private static List<MemberId> diverged(Poll poll, List<MemberId> replicas) {
         Map<Long, Integer> counts = new HashMap<>();
         Long right = null;
         for (long vote : poll.votes.values()) {

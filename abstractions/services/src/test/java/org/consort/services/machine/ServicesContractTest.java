@@ -55,13 +55,13 @@ class ServicesContractTest extends AbstractionContract {
             case 4 ->
                 EntryCodec.state(
                         new ObjectStateChunk(name, random.between(2, 60), random.below(2), random.chance(0.5), bytes));
-            case 5, 6 -> EntryCodec.said(name, generation, said(random, bytes));
+            case 5, 6 -> EntryCodec.replicaMessage(name, generation, replicaMessage(random, bytes));
             case 7 -> ByteBuffer.wrap(bytes);
             default -> EntryCodec.call(random.any(), name, "plain", bytes);
         };
     }
 
-    private static ByteBuffer said(SeededRandom random, byte[] bytes) {
+    private static ByteBuffer replicaMessage(SeededRandom random, byte[] bytes) {
         ByteBuffer message = ByteBuffer.allocate(200).order(ByteOrder.LITTLE_ENDIAN);
         if (random.chance(0.5)) {
             message.put((byte) random.between(1, 3)).putLong(random.between(2, 100));
