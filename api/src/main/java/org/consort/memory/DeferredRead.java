@@ -9,7 +9,7 @@ import org.consort.RejectedException;
 import org.consort.spi.memory.RegionView;
 
 /** A read that runs later, on another thread than the session's. */
-record DeferredRead<T>(long offset, int length, BiFunction<RegionView, StoreBuffer, T> look) {
+record DeferredRead<T>(long offset, int length, BiFunction<RegionView, StoreBuffer, T> reader) {
 
     /** Runs the read, on any thread. */
     Outcome<T> done(Session session, String region, StoreBuffer seen) {
@@ -24,9 +24,9 @@ record DeferredRead<T>(long offset, int length, BiFunction<RegionView, StoreBuff
                             "region '" + region + "' now has " + here.sizeBytes() + " bytes, too few to read " + length
                                     + " at offset " + offset);
                 }
-                return look.apply(here, seen);
+                return reader.apply(here, seen);
             };
-            return new Outcome.Done<>(position, StableReader.again(looks));
+            return new Outcome.Done<>(position, StableReader.retrying(looks));
         } catch (ConsortException e) {
             return e.outcome();
         }

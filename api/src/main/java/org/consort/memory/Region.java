@@ -75,7 +75,7 @@ public final class Region {
                 return value;
             }
         }
-        return look(offset, 8);
+        return readNumber(offset, 8);
     }
 
     /** Reads 4 bytes. */
@@ -96,7 +96,7 @@ public final class Region {
      */
     public byte[] get(long offset, byte[] into) {
         checkLength(into.length);
-        return StableReader.again(() -> StableReader.bytes(at(offset, into.length), own(), offset, into));
+        return StableReader.retrying(() -> StableReader.bytes(at(offset, into.length), own(), offset, into));
     }
 
     /** Writes 1 byte. */
@@ -144,12 +144,12 @@ public final class Region {
 
     /** Reads this member's replica, once all earlier requests of the session have completed. */
     public <T> CompletableFuture<T> getAcquire(NumberType<T> type, long offset) {
-        return when(session.acquire(), number(type, offset));
+        return readWhenReady(session.acquire(), number(type, offset));
     }
 
     /** Reads up to {@link #MAX_READ_BYTES} bytes, once all earlier requests of the session have completed. */
     public CompletableFuture<byte[]> getAcquire(long offset, int length) {
-        return when(session.acquire(), bytes(offset, length));
+        return readWhenReady(session.acquire(), bytes(offset, length));
     }
 
     /** Writes, and publishes this write and all others of the session as one entry. Returns its index. */
@@ -172,24 +172,24 @@ public final class Region {
 
     /** Reads this member's replica, once it is fresh enough. */
     public <T> CompletableFuture<T> get(NumberType<T> type, long offset, StalenessBound bound) {
-        return when(session.syncIfStale(bound), number(type, offset));
+        return readWhenReady(session.syncIfStale(bound), number(type, offset));
     }
 
     /** Reads up to {@link #MAX_READ_BYTES} bytes, once this member's replica is fresh enough. */
     public CompletableFuture<byte[]> get(long offset, int length, StalenessBound bound) {
-        return when(session.syncIfStale(bound), bytes(offset, length));
+        return readWhenReady(session.syncIfStale(bound), bytes(offset, length));
     }
 
     // Volatile
 
     /** Reads a number linearizably. The session also sees its own unreleased writes. */
     public <T> CompletableFuture<T> getVolatile(NumberType<T> type, long offset) {
-        return when(session.sync(), number(type, offset));
+        return readWhenReady(session.sync(), number(type, offset));
     }
 
     /** Reads up to {@link #MAX_READ_BYTES} bytes linearizably and atomically. The session also sees its own unreleased writes. */
     public CompletableFuture<byte[]> getVolatile(long offset, int length) {
-        return when(session.sync(), bytes(offset, length));
+        return readWhenReady(session.sync(), bytes(offset, length));
     }
 
     /** Writes as {@link #setRelease(NumberType, long, Object)} does. Once it completes, every volatile read anywhere sees it. */
@@ -290,7 +290,7 @@ public final class Region {
                 return value;
             }
         }
-        return look(offset, width);
+        return readNumber(offset, width);
     }
 
     private void set(long offset, int width, long bits) {
@@ -304,8 +304,8 @@ public final class Region {
         return session.own();
     }
 
-    private long look(long offset, int width) {
-        return StableReader.again(() -> StableReader.number(at(offset, width), own(), offset, width));
+    private long readNumber(long offset, int width) {
+        return StableReader.retrying(() -> StableReader.number(at(offset, width), own(), offset, width));
     }
 
     /** The region's bytes, after a check that the range is in the region. */
@@ -344,7 +344,7 @@ public final class Region {
     }
 
     /** Reads later, on another thread, with everything that the session has written until now. */
-    private <T> CompletableFuture<T> when(CompletableFuture<Receipt> ready, DeferredRead<T> read) {
+    private <T> CompletableFuture<T> readWhenReady(CompletableFuture<Receipt> ready, DeferredRead<T> read) {
         StoreBuffer seen = seen(read);
         return ValueFuture.of(Outcome.of(ready)
                 .thenApply(reply -> reply.isDone() ? read.done(session, name, seen) : reply.asFailure()));

@@ -67,10 +67,10 @@ final class StableReader {
     }
 
     /** Repeats a read for as long as it finds bytes that were replaced by those of another state. */
-    static <T> T again(Supplier<T> look) {
+    static <T> T retrying(Supplier<T> read) {
         for (int tries = 0; ; tries++) {
             try {
-                return look.get();
+                return read.get();
             } catch (Ended e) {
                 pause(tries);
             }

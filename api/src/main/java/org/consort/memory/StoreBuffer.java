@@ -19,23 +19,23 @@ import org.consort.spi.memory.ReleasedWrites;
  */
 final class StoreBuffer {
 
-    private final Deque<PendingRelease> underWay;
+    private final Deque<PendingRelease> inFlight;
     private WriteSet waiting;
 
     /** The size of an entry with all pending writes. */
-    private long underWayCost;
+    private long inFlightCost;
 
     StoreBuffer() {
         this(new WriteSet(), new ArrayDeque<>());
     }
 
-    private StoreBuffer(WriteSet waiting, Collection<PendingRelease> underWay) {
+    private StoreBuffer(WriteSet waiting, Collection<PendingRelease> inFlight) {
         this.waiting = waiting;
-        this.underWay = new ArrayDeque<>(underWay);
+        this.inFlight = new ArrayDeque<>(inFlight);
     }
 
     boolean isEmpty() {
-        return waiting.isEmpty() && underWay.isEmpty();
+        return waiting.isEmpty() && inFlight.isEmpty();
     }
 
     WriteSet waiting() {
@@ -44,7 +44,7 @@ final class StoreBuffer {
 
     /** The approximate size of an entry with all undecided writes: all of them may have to wait for a release again. */
     long cost() {
-        return waiting.cost() + underWayCost;
+        return waiting.cost() + inFlightCost;
     }
 
     /** Discards the writes that wait for a release. */
@@ -55,16 +55,16 @@ final class StoreBuffer {
     /** Publishes all writes that wait. */
     PendingRelease publish(Optional<AtomicOperation> atomic) {
         PendingRelease pending = new PendingRelease(waiting, atomic);
-        underWayCost += waiting.cost();
+        inFlightCost += waiting.cost();
         waiting = new WriteSet();
-        underWay.addLast(pending);
+        inFlight.addLast(pending);
         return pending;
     }
 
     /** The outcomes of the pending publications that have writes, newest first. */
     List<CompletableFuture<Outcome<Long>>> pendingReplies() {
         List<CompletableFuture<Outcome<Long>>> replies = new ArrayList<>();
-        underWay.descendingIterator().forEachRemaining(pending -> {
+        inFlight.descendingIterator().forEachRemaining(pending -> {
             if (!pending.writes().isEmpty()) {
                 pending.reply().ifPresent(replies::add);
             }
@@ -74,12 +74,12 @@ final class StoreBuffer {
 
     /** Processes publications that are settled. Writes that were returned wait again, except for bytes that were overwritten since. */
     void absorb() {
-        while (!underWay.isEmpty() && underWay.getFirst().fate() != ReleasedWrites.Fate.OPEN) {
-            PendingRelease first = underWay.removeFirst();
-            underWayCost -= first.writes().cost();
+        while (!inFlight.isEmpty() && inFlight.getFirst().fate() != ReleasedWrites.Fate.OPEN) {
+            PendingRelease first = inFlight.removeFirst();
+            inFlightCost -= first.writes().cost();
             if (first.fate() == ReleasedWrites.Fate.RETURNED) {
                 WriteSet back = first.writes();
-                for (PendingRelease newer : underWay) {
+                for (PendingRelease newer : inFlight) {
                     back = back.without(newer.writes());
                 }
                 waiting = back.under(waiting);
@@ -89,7 +89,7 @@ final class StoreBuffer {
 
     /** The current writes in a range. The state of pending publications is evaluated only when the result is used. */
     StoreBuffer part(long region, long offset, long length) {
-        return new StoreBuffer(waiting.part(region, offset, length), underWay);
+        return new StoreBuffer(waiting.part(region, offset, length), inFlight);
     }
 
     /** A number as the session sees it, given its bits in the replica. */
@@ -97,7 +97,7 @@ final class StoreBuffer {
         long decided = waiting.mask(region, offset, width);
         long own = decided;
         long bits = waiting.bits(region, offset, width);
-        for (Iterator<PendingRelease> newest = underWay.descendingIterator(); newest.hasNext(); ) {
+        for (Iterator<PendingRelease> newest = inFlight.descendingIterator(); newest.hasNext(); ) {
             PendingRelease pending = newest.next();
             long more = pending.writes().mask(region, offset, width) & ~decided;
             decided |= more;
@@ -113,7 +113,7 @@ final class StoreBuffer {
     void over(long region, long offset, byte[] replica) {
         boolean[] decided = new boolean[replica.length];
         waiting.over(region, offset, replica, decided);
-        for (Iterator<PendingRelease> newest = underWay.descendingIterator(); newest.hasNext(); ) {
+        for (Iterator<PendingRelease> newest = inFlight.descendingIterator(); newest.hasNext(); ) {
             PendingRelease pending = newest.next();
             if (isOwn(pending)) {
                 pending.writes().over(region, offset, replica, decided);

@@ -161,9 +161,9 @@ public final class ByteReader {
     }
 
     /** A count of 4 bytes. Checks that it is within the limit, and that the remaining bytes suffice for this many elements of this minimum size. */
-    public int count(int limit, int leastBytesEach) {
+    public int count(int limit, int minBytesEach) {
         int count = getInt();
-        check(count >= 0 && count <= limit && (long) count * leastBytesEach <= end - position, "a count out of range");
+        check(count >= 0 && count <= limit && (long) count * minBytesEach <= end - position, "a count out of range");
         return count;
     }
 

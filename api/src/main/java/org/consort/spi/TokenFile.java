@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  */
 public final class TokenFile {
 
-    private static final int LEAST_CHARACTERS = 32;
+    private static final int MIN_CHARACTERS = 32;
 
     private final Path file;
     private final String owner;
@@ -110,9 +110,9 @@ public final class TokenFile {
     private Token token(String line, int number) {
         int at = line.indexOf('=');
         String token = line.substring(at + 1).trim();
-        if (at < 1 || token.length() < LEAST_CHARACTERS) {
+        if (at < 1 || token.length() < MIN_CHARACTERS) {
             throw refused("is invalid in line " + number + ": expected NAME = TOKEN with a token of at least "
-                    + LEAST_CHARACTERS + " characters. 'openssl rand -hex 32' generates one");
+                    + MIN_CHARACTERS + " characters. 'openssl rand -hex 32' generates one");
         }
         return new Token(named(line.substring(0, at).trim(), number), digest(token));
     }

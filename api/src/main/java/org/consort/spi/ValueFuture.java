@@ -31,7 +31,7 @@ public final class ValueFuture<T> extends CallbackFuture<T> implements Outcome.S
     /** Returns a view of this future. */
     public static <T> CompletableFuture<T> of(CompletableFuture<Outcome<T>> outcome) {
         ValueFuture<T> view = new ValueFuture<>(outcome);
-        var unused = outcome.handle(view::show);
+        var unused = outcome.handle(view::completeFrom);
         return view;
     }
 
@@ -82,7 +82,7 @@ public final class ValueFuture<T> extends CallbackFuture<T> implements Outcome.S
     @Override
     public boolean isDone() {
         if (!super.isDone() && outcome.isDone()) {
-            var unused = outcome.handle(this::show);
+            var unused = outcome.handle(this::completeFrom);
         }
         return super.isDone();
     }
@@ -107,7 +107,7 @@ public final class ValueFuture<T> extends CallbackFuture<T> implements Outcome.S
         return isDone() && wasFirst;
     }
 
-    private boolean show(@Nullable Outcome<T> result, @Nullable Throwable thrown) {
+    private boolean completeFrom(@Nullable Outcome<T> result, @Nullable Throwable thrown) {
         if (result == null) {
             // Without an exception, the user has given up by completing the outcome with null.
             return super.completeExceptionally(thrown != null ? thrown : new CancellationException());

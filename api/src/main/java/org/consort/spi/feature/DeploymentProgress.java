@@ -90,7 +90,7 @@ public final class DeploymentProgress {
             long steps = Math.min(TRANSFER_STEPS, 1 + state.totalBytes() / (KIB * KIB));
             long step = state.transferredBytes() * steps / state.totalBytes();
             if (step > 0) {
-                once("transferred " + step * 100 / steps + " % of " + (state.totalBytes() + KIB - 1) / KIB + " KiB");
+                reportOnce("transferred " + step * 100 / steps + " % of " + (state.totalBytes() + KIB - 1) / KIB + " KiB");
             }
         }
         boolean removes = state.action() == Deployment.Action.REMOVE;
@@ -101,11 +101,11 @@ public final class DeploymentProgress {
         }
         switch (state.phase()) {
             case STARTING -> {
-                once("resolved everywhere; " + (removes ? "stopping" : "starting"));
+                reportOnce("resolved everywhere; " + (removes ? "stopping" : "starting"));
                 state.members().forEach(member -> report(member, removes));
             }
-            case COMMITTING -> once((removes ? "stopped" : "healthy") + " everywhere; committing");
-            case ROLLING_BACK -> once(state.dryRun() ? "cleaning up" : "rolling back");
+            case COMMITTING -> reportOnce((removes ? "stopped" : "healthy") + " everywhere; committing");
+            case ROLLING_BACK -> reportOnce(state.dryRun() ? "cleaning up" : "rolling back");
             default -> {}
         }
     }
@@ -120,13 +120,13 @@ public final class DeploymentProgress {
             case LEFT -> "left the group";
         };
         if (!member.problem().isEmpty()) {
-            once("  " + member.member() + ": " + step + ": " + member.problem());
+            reportOnce("  " + member.member() + ": " + step + ": " + member.problem());
         } else if (member.step() != Deployment.Step.WAITING) {
-            once("  " + member.member() + ": " + step);
+            reportOnce("  " + member.member() + ": " + step);
         }
     }
 
-    private void once(String line) {
+    private void reportOnce(String line) {
         if (reported.add(line)) {
             lines.accept(printable(line));
         }
