@@ -46,7 +46,7 @@ final class FeatureBundles {
     private final Map<String, Bundle> installed = new HashMap<>();
 
     /** The shown bundles, in the order in which they start. */
-    private List<Bundle> shown = List.of();
+    private List<Bundle> visible = List.of();
 
     private final DataAreas data;
 
@@ -93,7 +93,7 @@ final class FeatureBundles {
         Set<Bundle> roots = new HashSet<>();
         for (Bundle bundle : all()) {
             // A hidden bundle can be resolved if all its requirements are optional, but then lacks their wires.
-            boolean stays = target.contains(bundle) && shown.contains(bundle);
+            boolean stays = target.contains(bundle) && visible.contains(bundle);
             if (bundle.getState() != Bundle.INSTALLED && !stays) {
                 roots.add(bundle);
             } else if (bundle.getState() == Bundle.INSTALLED && target.contains(bundle)) {
@@ -135,8 +135,8 @@ final class FeatureBundles {
             stop(affected, deadline);
         }
         data.inherit(target);
-        shown = target;
-        hooks.show(group, target);
+        visible = target;
+        hooks.setVisible(group, target);
         Set<Bundle> stale = new HashSet<>(affected);
         stale.removeAll(pinned(affected));
         refresh(stale);
@@ -151,7 +151,7 @@ final class FeatureBundles {
     /** Stops bundles in the reverse order of their start. A bundle that fails to stop must not prevent its own replacement. */
     private void stop(Collection<Bundle> bundles, Deadline deadline) {
         List<Bundle> ordered = new ArrayList<>(bundles);
-        ordered.sort(Comparator.<Bundle>comparingInt(shown::indexOf).reversed());
+        ordered.sort(Comparator.<Bundle>comparingInt(visible::indexOf).reversed());
         for (Bundle bundle : ordered) {
             if (bundle.getState() > Bundle.RESOLVED && !calls.quarantined().contains(bundle)) {
                 deadline.check("stop " + BundleCalls.name(bundle));
@@ -189,31 +189,31 @@ final class FeatureBundles {
 
     /** Resolves the shown bundles together, so that all fragments attach. Returns those that have to be started. */
     List<Bundle> resolve() {
-        if (!shown.isEmpty() && !wiring.resolveBundles(shown)) {
+        if (!visible.isEmpty() && !wiring.resolveBundles(visible)) {
             // The attempt to start any other bundle reports why it is not resolved.
-            for (Bundle bundle : shown) {
+            for (Bundle bundle : visible) {
                 if (isFragment(bundle) && bundle.getState() == Bundle.INSTALLED) {
                     throw new DeploymentException(BundleCalls.name(bundle)
                             + " is a fragment, and can't be attached: check its requirements and those of its host");
                 }
             }
         }
-        return shown.stream()
+        return visible.stream()
                 .filter(each -> !isFragment(each) && each.getState() != Bundle.ACTIVE)
                 .toList();
     }
 
     /** Uninstalls the hidden bundles, including the previous version. */
-    void retainShown(Deadline deadline) throws IOException {
-        installed.values().retainAll(shown);
-        data.retain(shown);
+    void retainVisible(Deadline deadline) throws IOException {
+        installed.values().retainAll(visible);
+        data.retain(visible);
         uninstallUnusable(deadline);
     }
 
     /** Uninstalls the bundles that were replaced because of a quarantine, unless they are still pinned. */
     void uninstallUnusable(Deadline deadline) {
         List<Bundle> unusable = all().stream()
-                .filter(each -> !installed.containsValue(each) && !shown.contains(each))
+                .filter(each -> !installed.containsValue(each) && !visible.contains(each))
                 .collect(Collectors.toCollection(ArrayList::new));
         stop(unusable, deadline);
         unusable.removeAll(pinned(unusable));

@@ -28,7 +28,7 @@ final class FeatureHooks implements ResolverHook, CollisionHook {
     /** The locations of feature bundles are {@code feature:GROUP/SHA256}. The launcher and the shell know this prefix, too. */
     private static final String SCHEME = "feature:";
 
-    private final Map<String, Set<Bundle>> shown = new ConcurrentHashMap<>();
+    private final Map<String, Set<Bundle>> visible = new ConcurrentHashMap<>();
     private final Bundle deployer;
     private final List<ServiceRegistration<?>> registrations;
 
@@ -55,8 +55,8 @@ final class FeatureHooks implements ResolverHook, CollisionHook {
     }
 
     /** Shows exactly these bundles of a group. */
-    void show(String group, Collection<Bundle> bundles) {
-        shown.put(group, Set.copyOf(bundles));
+    void setVisible(String group, Collection<Bundle> bundles) {
+        visible.put(group, Set.copyOf(bundles));
     }
 
     /** Must not remove anything: Felix 7.0.5 would then ignore the capabilities of all resolved bundles, too. */
@@ -101,6 +101,6 @@ final class FeatureHooks implements ResolverHook, CollisionHook {
 
     private boolean isVisible(Bundle provider, Bundle requirer) {
         return !isFeature(provider)
-                || shown.values().stream().anyMatch(group -> group.contains(provider) && group.contains(requirer));
+                || visible.values().stream().anyMatch(group -> group.contains(provider) && group.contains(requirer));
     }
 }

@@ -120,7 +120,7 @@ final class FrameworkRuntime implements FeatureRuntime {
             Plan plan = plan(task, deadline);
             committed = plan;
             List<Bundle> stopped = switchTo(plan, deadline);
-            bundles.retainShown(deadline);
+            bundles.retainVisible(deadline);
             startAll(stopped, deadline);
             Replicas replicas = new Replicas(group);
             deadline.poll(() -> replicas.problem(started));
@@ -139,7 +139,7 @@ final class FrameworkRuntime implements FeatureRuntime {
             committed = Plan.EMPTY;
             switchTo(Plan.EMPTY, deadline);
             bundles.saveData();
-            bundles.retainShown(deadline);
+            bundles.retainVisible(deadline);
             started.clear();
         });
         tasks.remove(stopped);

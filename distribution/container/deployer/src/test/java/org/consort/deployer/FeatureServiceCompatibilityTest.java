@@ -27,7 +27,7 @@ class FeatureServiceCompatibilityTest {
     @Test
     void both_read_the_documented_feature_alike() throws IOException {
         String json = Files.readString(Path.of("../../../docs/templates/feature/checks.json"));
-        assertAlike(felix.readFeature(new StringReader(json)), FeatureDocument.parse("checks.json", json));
+        assertEquivalent(felix.readFeature(new StringReader(json)), FeatureDocument.parse("checks.json", json));
     }
 
     @Test
@@ -64,7 +64,7 @@ class FeatureServiceCompatibilityTest {
         StringWriter json = new StringWriter();
         felix.writeFeature(feature, json);
 
-        assertAlike(feature, FeatureDocument.parse("shop.json", json.toString()));
+        assertEquivalent(feature, FeatureDocument.parse("shop.json", json.toString()));
     }
 
     /** If this fails after an upgrade of the library, consider using it instead (ADR 45). */
@@ -86,7 +86,7 @@ class FeatureServiceCompatibilityTest {
                 FeatureDocument.parse("typed", typed).configurations());
     }
 
-    private static void assertAlike(Feature expected, FeatureDocument actual) {
+    private static void assertEquivalent(Feature expected, FeatureDocument actual) {
         assertEquals(expected.getID().toString(), actual.id());
         assertEquals(
                 expected.getBundles().stream()

@@ -17,7 +17,7 @@ enum Probe {
     /** Whether the process should keep running: no group's thread is stuck. */
     LIVE {
         @Override
-        void look(MonitoredNode node, List<String> faults) {
+        void collectFaults(MonitoredNode node, List<String> faults) {
             for (Group group : node.groups()) {
                 long silent = group.status().threadSilence().toMillis();
                 if (silent > node.timeoutMillis()) {
@@ -30,7 +30,7 @@ enum Probe {
     /** Whether the node is in all configured groups, none of them is blocked, and it runs their features. */
     READY {
         @Override
-        void look(MonitoredNode node, List<String> faults) {
+        void collectFaults(MonitoredNode node, List<String> faults) {
             Set<String> missing = new TreeSet<>(node.configured().get());
             if (missing.isEmpty() && node.groups().isEmpty()) {
                 faults.add("no group is configured");
@@ -49,9 +49,9 @@ enum Probe {
     /** Whether the node has no problem that an operator should look into, even if it works. */
     HEALTHY {
         @Override
-        void look(MonitoredNode node, List<String> faults) {
-            LIVE.look(node, faults);
-            READY.look(node, faults);
+        void collectFaults(MonitoredNode node, List<String> faults) {
+            LIVE.collectFaults(node, faults);
+            READY.collectFaults(node, faults);
             for (Group group : node.groups()) {
                 Group.Status status = group.status();
                 if (status.has(Group.Condition.Kind.DISK_FAILING)) {
@@ -66,7 +66,7 @@ enum Probe {
         }
     };
 
-    abstract void look(MonitoredNode node, List<String> faults);
+    abstract void collectFaults(MonitoredNode node, List<String> faults);
 
     private static boolean lacksFeatures(Group group) {
         try {
@@ -88,7 +88,7 @@ enum Probe {
     List<String> faults(MonitoredNode node, Watchdog watchdog) {
         return watchdog.ask(() -> {
                     List<String> faults = new ArrayList<>();
-                    look(node, faults);
+                    collectFaults(node, faults);
                     return faults;
                 })
                 .orElse(List.of("the groups did not report their statistics in time"));

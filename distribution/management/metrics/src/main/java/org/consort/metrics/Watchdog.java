@@ -16,12 +16,12 @@ import java.util.concurrent.TimeoutException;
  */
 final class Watchdog implements AutoCloseable {
 
-    private static final int MOST_WAITING = 16;
+    private static final int MAX_WAITING = 16;
     private static final long IDLE_SECONDS = 10;
     private static final long TIMEOUT_MILLIS = 2_000;
 
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
-            1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MOST_WAITING), Watchdog::thread);
+            1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), Watchdog::thread);
 
     Watchdog() {
         thread.allowCoreThreadTimeOut(true);

@@ -24,7 +24,7 @@ final class DefaultStack {
     private static final Logger LOG = LoggerFactory.getLogger(DefaultStack.class);
     private static final ProtocolStack DURABLE = ProtocolStack.of("quorum").with("storage", "durable");
     private static final int ATTEMPTS = 10;
-    private static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS);
+    private static final Executor DELAYED_EXECUTOR = CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS);
 
     private DefaultStack() {}
 
@@ -55,7 +55,7 @@ final class DefaultStack {
                         group.name(),
                         DURABLE);
             } else if (attempts > 1) {
-                return completedFuture(group).thenComposeAsync(same -> propose(same, attempts - 1), AFTER_A_PAUSE);
+                return completedFuture(group).thenComposeAsync(same -> propose(same, attempts - 1), DELAYED_EXECUTOR);
             } else {
                 LOG.warn("group={} can't change to '{}' for etcd clients: {}", group.name(), DURABLE, failure.detail());
             }

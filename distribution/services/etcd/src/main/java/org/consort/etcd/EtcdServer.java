@@ -42,7 +42,7 @@ public final class EtcdServer implements AutoCloseable {
     private static final int MESSAGE_BYTES = Routes.REQUEST_BYTES + (512 << 10);
 
     /** One connection can't take all calls of the server. */
-    private static final int CALLS_PER_CONNECTION = Routes.MOST_CALLS / 4;
+    private static final int CALLS_PER_CONNECTION = Routes.MAX_CALLS / 4;
 
     /** Together with {@link #FLUSH_MILLIS}, this is less than the default of {@code leave.grace.ms}. */
     private static final long DRAIN_MILLIS = 4_000;
@@ -200,7 +200,7 @@ public final class EtcdServer implements AutoCloseable {
         routes.checkLeader();
         routes.closeSlowReaders();
         cluster.announce(url);
-        String warning = store.isStackChosen() ? weakness(group) : "";
+        String warning = store.isStackChosen() ? configurationWarning(group) : "";
         if (!warning.isEmpty() && !warning.equals(lastWarning)) {
             LOG.warn("group={} guarantees less than etcd clients expect: {}; see docs/reference/etcd.md", group.name(), warning);
         }
@@ -215,7 +215,7 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     /** How the group guarantees less than etcd; empty if it does not. */
-    static String weakness(Group group) {
+    static String configurationWarning(Group group) {
         if (group.state() == Group.State.ACTIVE && group.view().policy() == View.Policy.LAST_SURVIVOR) {
             return "with the policy 'last-survivor', both sides of a partition accept writes, and all keys are lost if all"
                     + " nodes stop. Move the keys to a group with another policy";

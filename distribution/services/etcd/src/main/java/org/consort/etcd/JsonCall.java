@@ -31,10 +31,10 @@ import java.util.Optional;
 /** A call in JSON. The body has all requests, one object after another. A stream has one chunk for each response, unless that is very large. Event loop. */
 final class JsonCall extends Call {
 
-    private static final int MOST_REQUESTS = 4096;
+    private static final int MAX_REQUESTS = 4096;
 
     /** Each value becomes several objects while the event loop parses the body. */
-    private static final int MOST_VALUES = 1 << 15;
+    private static final int MAX_VALUES = 1 << 15;
 
     /** etcd also ignores unknown fields, and Patroni sends some. */
     private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
@@ -58,7 +58,7 @@ final class JsonCall extends Call {
     <Q extends Message> void start(Routes routes, Route<Q> route, String body) {
         AdmittedCall<Q> admitted = routes.start(route, this);
         admitted.parse(body.length(), () -> {
-            parse(route.prototype(), body.isBlank() ? "{}" : body, route.streams() ? MOST_REQUESTS : 1)
+            parse(route.prototype(), body.isBlank() ? "{}" : body, route.streams() ? MAX_REQUESTS : 1)
                     .forEach(request -> input.add(() -> admitted.onRequest(request)));
             streams = route.streams();
             input.add(admitted::onHalfClose);
@@ -70,8 +70,8 @@ final class JsonCall extends Call {
     private static <Q extends Message> List<Q> parse(Q prototype, String body, int limit) {
         List<Q> requests = new ArrayList<>();
         try {
-            if (body.chars().filter(c -> c == ',' || c == '[' || c == '{').count() > MOST_VALUES) {
-                throw new JsonParseException("it has more than " + MOST_VALUES + " values");
+            if (body.chars().filter(c -> c == ',' || c == '[' || c == '{').count() > MAX_VALUES) {
+                throw new JsonParseException("it has more than " + MAX_VALUES + " values");
             }
             for (JsonStreamParser objects = new JsonStreamParser(body); objects.hasNext(); ) {
                 if (requests.size() == limit) {

@@ -26,13 +26,13 @@ import org.consort.etcd.proto.LeaseResponse;
 record LeaseService(Store store) {
 
     /** etcd also rounds shorter times up to this. */
-    private static final long LEAST_SECONDS = 2;
+    private static final long MIN_SECONDS = 2;
 
-    private static final int RENEWALS_AT_ONCE = 256;
+    private static final int MAX_CONCURRENT_RENEWALS = 256;
 
     CompletableFuture<LeaseResponse> grant(Credentials client, LeaseGrantRequest request) {
         EtcdError.LEASE_TOO_LONG.throwIf(request.getTTL() > LockRequest.MAX_DURATION.toSeconds());
-        Duration time = Duration.ofSeconds(Math.max(LEAST_SECONDS, request.getTTL()));
+        Duration time = Duration.ofSeconds(Math.max(MIN_SECONDS, request.getTTL()));
         // Random, so that a client of an earlier group with this address can't renew another client's lease.
         long id = request.getID() == 0 ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE) : request.getID();
         return asWriter(client, () -> store.database().grantLease(store.table(), id, time))
@@ -75,7 +75,7 @@ record LeaseService(Store store) {
     }
 
     Call.Handler<LeaseRequest> keepAlive(Call call) {
-        for (int i = 1; i < RENEWALS_AT_ONCE; i++) {
+        for (int i = 1; i < MAX_CONCURRENT_RENEWALS; i++) {
             call.requestMore();
         }
         return new KeepAliveStream(call, this);

@@ -196,7 +196,7 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
                     var unused = channel.eventLoop()
                             .schedule(
                                     () -> handOverWhenJoined(context),
-                                    Store.JOINED_AGAIN_MILLIS,
+                                    Store.JOIN_POLL_MILLIS,
                                     TimeUnit.MILLISECONDS);
                 } else {
                     handOver(context);

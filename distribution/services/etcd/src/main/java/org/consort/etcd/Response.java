@@ -80,7 +80,7 @@ final class Response<M extends Message> {
 
     /** The same response with everything in its head, unless the items are larger than this. */
     @SuppressWarnings("unchecked") // A message's builder builds its own type.
-    Response<M> builtUpTo(long mostBytes) {
+    Response<M> builtUpTo(long maxBytes) {
         if (!hasItems()) {
             return this;
         }
@@ -88,9 +88,9 @@ final class Response<M extends Message> {
         FieldDescriptor target = field();
         long bytes = 0;
         for (Response<?> item : items) {
-            Response<?> built = item.builtUpTo(mostBytes - bytes);
+            Response<?> built = item.builtUpTo(maxBytes - bytes);
             bytes += built.head.getSerializedSize();
-            if (built.hasItems() || bytes > mostBytes) {
+            if (built.hasItems() || bytes > maxBytes) {
                 return this;
             }
             whole = target.isRepeated()

@@ -23,7 +23,7 @@ final class ResponseBudget {
     static final int PROGRESS_BYTES = 1 << 20;
 
     /** How often the database's history may be replaced while a connection holds more than twice the budget. */
-    static final int MOST_HISTORIES = 2;
+    static final int MAX_HISTORIES = 2;
 
     private final long halfBytes;
     private final EventBudget events;
@@ -101,7 +101,7 @@ final class ResponseBudget {
         }
         historyMark = revision;
         for (Connection connection : List.copyOf(larger.connections.values())) {
-            if (connection.heldBytes > 4 * halfBytes && ++connection.histories > MOST_HISTORIES) {
+            if (connection.heldBytes > 4 * halfBytes && ++connection.histories > MAX_HISTORIES) {
                 connection.close("is still reading a huge response whose rows may have been replaced");
             }
         }

@@ -48,7 +48,7 @@ final class Routes {
 
     static final Duration TIMEOUT = Duration.ofSeconds(7);
 
-    static final int MOST_CALLS = 1 << 16;
+    static final int MAX_CALLS = 1 << 16;
     /** Calls without permissions, logins among them, have their own limits, which are this many times smaller. */
     private static final int ANONYMOUS_FRACTION = 16;
 
@@ -73,10 +73,10 @@ final class Routes {
         long bytes = Math.min(
                 settings.limits().bufferBytes(),
                 MemoryShare.ETCD_REQUESTS.of(Runtime.getRuntime().maxMemory()));
-        this.limit = new CallLimit("the clients", MOST_CALLS, bytes, client -> EtcdError.TOO_MANY_REQUESTS);
+        this.limit = new CallLimit("the clients", MAX_CALLS, bytes, client -> EtcdError.TOO_MANY_REQUESTS);
         this.anonymousLimit = new CallLimit(
                 "clients without permissions",
-                MOST_CALLS / ANONYMOUS_FRACTION,
+                MAX_CALLS / ANONYMOUS_FRACTION,
                 bytes / ANONYMOUS_FRACTION,
                 this::refusal);
         // The chunks of responses count as buffers too.

@@ -46,10 +46,10 @@ final class Store {
     /** The table with the URLs of the members. */
     static final String MEMBERS = "etcd.members";
 
-    static final long JOINED_AGAIN_MILLIS = 250;
+    static final long JOIN_POLL_MILLIS = 250;
 
-    private static final Executor AFTER_A_PAUSE =
-            CompletableFuture.delayedExecutor(JOINED_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+    private static final Executor DELAYED_EXECUTOR =
+            CompletableFuture.delayedExecutor(JOIN_POLL_MILLIS, TimeUnit.MILLISECONDS);
 
     private final Group group;
     private final CompletableFuture<?> stackChosen;
@@ -142,7 +142,7 @@ final class Store {
     void whenJoined(Call call, Runnable task) {
         if (isJoining()) {
             var unused = call.loop()
-                    .schedule(() -> call.run(() -> whenJoined(call, task)), JOINED_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+                    .schedule(() -> call.run(() -> whenJoined(call, task)), JOIN_POLL_MILLIS, TimeUnit.MILLISECONDS);
         } else {
             task.run();
         }
@@ -164,7 +164,7 @@ final class Store {
                                 && !hasLeft()
                                 && System.nanoTime() - deadlineNanos < 0
                         ? completedFuture(request)
-                                .thenComposeAsync(same -> asMember(same, deadlineNanos), AFTER_A_PAUSE)
+                                .thenComposeAsync(same -> asMember(same, deadlineNanos), DELAYED_EXECUTOR)
                         : failedFuture(failure));
     }
 

@@ -21,10 +21,10 @@ record Threads(EventLoopGroup loops, ExecutorService readers, ThreadPoolExecutor
     private static final int WAITING_PASSWORDS = 64;
 
     /** Each takes up to 30 bytes for each row that it sorts. */
-    private static final int MOST_READERS = 4;
+    private static final int MAX_READERS = 4;
 
     static Threads start() {
-        int cores = Math.min(MOST_READERS, Runtime.getRuntime().availableProcessors());
+        int cores = Math.min(MAX_READERS, Runtime.getRuntime().availableProcessors());
         return new Threads(
                 PortSharing.newEventLoop(),
                 // A read holds a snapshot, so it must run even after the shutdown.

@@ -25,8 +25,8 @@ final class WatchStream implements Call.Handler<WatchRequest> {
     /** The ID in a response that is about no single watch. */
     private static final long NO_WATCH = -1;
 
-    private static final int MOST_WATCHES = 1 << 18;
-    private static final long PROGRESS_AGAIN_MILLIS = 100;
+    private static final int MAX_WATCHES = 1 << 18;
+    private static final long PROGRESS_RETRY_MILLIS = 100;
 
     private final Call call;
     private final Store store;
@@ -34,7 +34,7 @@ final class WatchStream implements Call.Handler<WatchRequest> {
     private final AtomicInteger allWatches;
     private final Map<Long, ClientWatch> watches = new HashMap<>();
     private long nextId;
-    private boolean isAskingForProgress;
+    private boolean isProgressPending;
     private boolean wantsProgress;
 
     /** @param allWatches counts the watches of the server */
@@ -62,7 +62,7 @@ final class WatchStream implements Call.Handler<WatchRequest> {
             case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId(), WatchResponse.newBuilder());
             case PROGRESS_REQUEST -> {
                 wantsProgress = true;
-                askForProgress();
+                requestProgress();
             }
             case REQUEST_NOT_SET ->
                 throw EtcdError.own(
@@ -129,7 +129,7 @@ final class WatchStream implements Call.Handler<WatchRequest> {
                 "mvcc: duplicate watch ID provided on the WatchStream");
         refuseIf(request.getStartRevision() < 0, "consort: the start revision is negative");
         refuseIf(request.getFiltersList().contains(WatchCreateRequest.Filter.UNRECOGNIZED), "consort: unknown filter");
-        refuseIf(allWatches.get() >= MOST_WATCHES, "consort: this node already has " + MOST_WATCHES + " watches");
+        refuseIf(allWatches.get() >= MAX_WATCHES, "consort: this node already has " + MAX_WATCHES + " watches");
         return range;
     }
 
@@ -169,32 +169,32 @@ final class WatchStream implements Call.Handler<WatchRequest> {
     }
 
     /** Tells the client a revision up to which it has the events of all its watches. */
-    private void askForProgress() {
-        if (isAskingForProgress || !wantsProgress) {
+    private void requestProgress() {
+        if (isProgressPending || !wantsProgress) {
             return;
         }
-        isAskingForProgress = true;
+        isProgressPending = true;
         wantsProgress = false;
         Map<ClientWatch, Object> asked = subscriptions();
         call.await(store.database().watchProgress(), revision -> {
             if (watches.values().stream().allMatch(watch -> watch.advance(asked.get(watch), revision))) {
-                isAskingForProgress = false;
+                isProgressPending = false;
                 call.send(WatchResponse.newBuilder()
                         .setHeader(store.header(revision))
                         .setWatchId(NO_WATCH)
                         .build());
-                call.whenReady(this::askForProgress);
+                call.whenReady(this::requestProgress);
             } else {
                 var unused = call.loop()
-                        .schedule(() -> call.run(this::askAgain), PROGRESS_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+                        .schedule(() -> call.run(this::retryProgress), PROGRESS_RETRY_MILLIS, TimeUnit.MILLISECONDS);
             }
         });
     }
 
-    private void askAgain() {
-        isAskingForProgress = false;
+    private void retryProgress() {
+        isProgressPending = false;
         wantsProgress = true;
-        askForProgress();
+        requestProgress();
     }
 
     private void notifyIdleWatches() {

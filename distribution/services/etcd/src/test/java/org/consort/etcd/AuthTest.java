@@ -276,7 +276,7 @@ class AuthTest extends ThreeServers {
             // Calls that wait for the connection may begin in any order.
             assertFails(EtcdError.PERMISSION_DENIED, () -> hostile.put("b", "v"));
             var idle = Stream.generate(hostile::watchStream)
-                    .limit(Routes.MOST_CALLS / 16)
+                    .limit(Routes.MAX_CALLS / 16)
                     .toList();
             assertFails(EtcdError.TOO_MANY_REQUESTS, hostile.watchStream()::next);
 

@@ -179,7 +179,7 @@ class KvTest extends ThreeServers {
 
     @Test
     void a_group_without_a_durable_log_gets_a_warning() {
-        assertTrue(EtcdServer.weakness(consort.group("a")).contains("quorum.storage = durable"));
+        assertTrue(EtcdServer.configurationWarning(consort.group("a")).contains("quorum.storage = durable"));
     }
 
     private static RequestOp.Builder put(String key) {

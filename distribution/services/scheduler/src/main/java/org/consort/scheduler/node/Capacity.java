@@ -12,8 +12,8 @@ import org.consort.spi.Settings;
 record Capacity(int slots, boolean unprotected, int history) {
 
     private static final int HISTORY = 1000;
-    private static final int HISTORY_MOST = 2000;
-    private static final int SLOTS_MOST = 10_000;
+    private static final int MAX_HISTORY = 2000;
+    private static final int MAX_SLOTS = 10_000;
 
     /**
      * Parses the settings. By default, there is one slot for each processor.
@@ -22,8 +22,8 @@ record Capacity(int slots, boolean unprotected, int history) {
      */
     static Capacity of(Settings settings) {
         return new Capacity(
-                (int) settings.number("slots", Runtime.getRuntime().availableProcessors(), 0, SLOTS_MOST),
+                (int) settings.number("slots", Runtime.getRuntime().availableProcessors(), 0, MAX_SLOTS),
                 settings.flag("unprotected", false),
-                (int) settings.number("history", HISTORY, 1, HISTORY_MOST));
+                (int) settings.number("history", HISTORY, 1, MAX_HISTORY));
     }
 }

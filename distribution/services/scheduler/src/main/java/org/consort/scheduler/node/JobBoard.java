@@ -14,7 +14,7 @@ import org.consort.scheduler.Job;
 /** This member's copy of all jobs, kept up to date by a watch. The jobs of each state are in the order of their submission. Not thread-safe. */
 final class JobBoard {
 
-    private static final int AT_ONCE = 100;
+    private static final int BATCH_SIZE = 100;
 
     private final Map<String, VersionedJob> all = new HashMap<>();
     private final Map<Job.State, TreeMap<Long, VersionedJob>> byState = new EnumMap<>(Job.State.class);
@@ -53,7 +53,7 @@ final class JobBoard {
     }
 
     /** Returns the oldest finished jobs beyond this number, except those that queued jobs depend on. */
-    List<VersionedJob> beyond(int kept) {
+    List<VersionedJob> excessHistory(int kept) {
         int excess = finished.size() - kept;
         if (excess <= 0) {
             return List.of();
@@ -63,7 +63,7 @@ final class JobBoard {
                 .forEach(waiting -> needed.addAll(waiting.job().spec().after()));
         return finished.values().stream()
                 .filter(old -> !needed.contains(old.id()))
-                .limit(Math.min(excess, AT_ONCE))
+                .limit(Math.min(excess, BATCH_SIZE))
                 .toList();
     }
 

@@ -22,13 +22,13 @@ final class JobCompletion implements WatchListener {
 
     @Override
     public void changed(long revision, List<RowEvent> events) {
-        look(events.get(events.size() - 1).row().flatMap(JobTable::version).map(VersionedJob::job));
+        completeIfFinished(events.get(events.size() - 1).row().flatMap(JobTable::version).map(VersionedJob::job));
     }
 
     /** The watch has missed changes, so the row has to be read. */
     @Override
     public void compacted(long after, long to) {
-        failWith(table.job(id).thenAccept(this::look));
+        failWith(table.job(id).thenAccept(this::completeIfFinished));
     }
 
     /** If the step fails, so does the future: nothing else may ever complete it. */
@@ -37,7 +37,7 @@ final class JobCompletion implements WatchListener {
     }
 
     /** Checks the current state of the job. If it was forgotten, its result is no longer known. */
-    void look(Optional<Job> now) {
+    void completeIfFinished(Optional<Job> now) {
         if (now.isEmpty()) {
             end.completeExceptionally(JobTable.missing(id));
         } else if (now.get().state().isFinal()) {

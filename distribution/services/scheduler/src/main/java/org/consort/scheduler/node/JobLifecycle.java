@@ -71,7 +71,7 @@ final class JobLifecycle {
     }
 
     /** Its member has left. It is unknown how far the job came, so it is started again only if its submitter has allowed that. */
-    static Job deserted(Job job, Instant now) {
+    static Job orphaned(Job job, Instant now) {
         return interrupted(job, "member " + job.attempt().orElseThrow().member().name() + " left the group", now);
     }
 

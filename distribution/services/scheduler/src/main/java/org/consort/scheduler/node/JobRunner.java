@@ -47,7 +47,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
 
     /** Interval of the checks that repeat requests which were refused because the group was busy or blocked. */
-    private static final long LOOK_MILLIS = 1000;
+    private static final long POLL_MILLIS = 1000;
 
     private static final long CLOSE_SECONDS = 5;
 
@@ -86,14 +86,14 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                     return made;
                 },
                 new ThreadPoolExecutor.DiscardPolicy());
-        var unused = thread.scheduleWithFixedDelay(this::wake, 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        var unused = thread.scheduleWithFixedDelay(this::wake, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
         stopBeforeLeaving();
     }
 
     /** Other members start this member's jobs again as soon as it has left. */
     private void stopBeforeLeaving() {
         Runnable stop = () -> thread.execute(() -> {
-            dismiss();
+            killLocalJobs();
             stopped.complete(null);
         });
         try {
@@ -112,7 +112,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     @Override
     public void changed(long revision, List<RowEvent> events) {
         thread.execute(() -> {
-            events.forEach(event -> hear(revision, event));
+            events.forEach(event -> onRowEvent(revision, event));
             wake();
         });
     }
@@ -152,7 +152,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
             thread.execute(() -> {
                 awake.set(false);
                 try {
-                    look();
+                    reconcile();
                 } catch (NotExecutedException e) {
                     LOG.debug("group={} the database can't be read now; the next check tries again", group.name(), e);
                 } catch (RuntimeException e) {
@@ -163,7 +163,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         }
     }
 
-    private void hear(long revision, RowEvent event) {
+    private void onRowEvent(long revision, RowEvent event) {
         String id = event.key().toString();
         Optional<VersionedJob> before = board.get(id);
         if (before.filter(known -> known.revision() >= revision).isPresent()) {
@@ -174,16 +174,16 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         now.ifPresentOrElse(board::put, () -> board.remove(id));
     }
 
-    private void look() {
+    private void reconcile() {
         boolean isIn =
                 !stopped.isDone() && (group.state() == Group.State.ACTIVE || group.state() == Group.State.BLOCKED);
         if (!group.self().equals(incarnation) || !isIn && !slots.isEmpty()) {
-            dismiss();
+            killLocalJobs();
         }
         if (isIn) {
             ProtocolStack stack = group.stack();
             unprotected.observe(stack, group.self());
-            refuseIfOpen(stack);
+            refuseIfUnprotected(stack);
             View view = group.view();
             slots.entrySet().removeIf(taken -> isOver(taken.getKey(), taken.getValue()));
             if (!capacity.unprotected()) {
@@ -192,13 +192,13 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
             }
             board.in(RUNNING).forEach(running -> follow(running, view));
             view.member(incarnation.name())
-                    .ifPresent(self -> board.in(QUEUED).forEach(queued -> consider(queued, self, view)));
+                    .ifPresent(self -> board.in(QUEUED).forEach(queued -> tryStart(queued, self, view)));
             forgetOldest();
         }
     }
 
     /** The group continues without this member and may run its jobs elsewhere, so all their processes here must end. */
-    private void dismiss() {
+    private void killLocalJobs() {
         if (!slots.isEmpty()) {
             LOG.warn(
                     "group={} this node is no longer in the group; stopping its jobs: {}",
@@ -238,12 +238,12 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
             // A job of this member without a slot was started by an earlier scheduler, which was stopped.
             change(running, JobLifecycle.stopped(job, JobTable.now()), Optional.empty());
         } else if (JobLifecycle.isOrphaned(job, view, table.tokenBase())) {
-            change(running, JobLifecycle.deserted(job, JobTable.now()), Optional.empty());
+            change(running, JobLifecycle.orphaned(job, JobTable.now()), Optional.empty());
         }
     }
 
     /** Everybody who can join the group can have commands run by its members. At the level {@code none}, that is each user of this machine. */
-    private void refuseIfOpen(ProtocolStack stack) {
+    private void refuseIfUnprotected(ProtocolStack stack) {
         boolean isOpen = capacity.slots() > 0
                 && !capacity.unprotected()
                 && stack.security().equals("none");
@@ -277,7 +277,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         }
     }
 
-    private void consider(VersionedJob queued, Member self, View view) {
+    private void tryStart(VersionedJob queued, Member self, View view) {
         Job job = queued.job();
         for (String id : job.spec().after()) {
             Optional<Job.State> before = board.get(id).map(known -> known.job().state());
@@ -369,7 +369,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     private void forgetOldest() {
-        List<VersionedJob> old = board.beyond(capacity.history());
+        List<VersionedJob> old = board.excessHistory(capacity.history());
         List<Long> revisions = old.stream().map(VersionedJob::revision).toList();
         if (asked.addAll(revisions)) {
             var unused = table.forget(old).thenRunAsync(() -> revisions.forEach(asked::remove), thread);

@@ -46,7 +46,7 @@ final class JobTable {
     static final String SUBMISSIONS = "scheduler.submissions";
 
     /** The maximum number of jobs, including finished ones. */
-    private static final int MOST = 50_000;
+    private static final int MAX_JOBS = 50_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(JobTable.class);
 
@@ -64,14 +64,14 @@ final class JobTable {
 
     /** Creates the tables if they do not exist. */
     CompletableFuture<JobTable> prepared() {
-        if (isThere()) {
+        if (tablesExist()) {
             return CompletableFuture.completedFuture(this);
         }
         return Outcome.of(database.create(JOBS))
                 .thenCompose(jobs -> Outcome.of(database.create(SUBMISSIONS)))
                 .thenCompose(submissions -> Outcome.of(database.create(OUTPUT)))
                 .thenApply(output -> {
-                    if (!isThere()) {
+                    if (!tablesExist()) {
                         DatabaseOutcomes.orThrow(output);
                     }
                     return this;
@@ -101,7 +101,7 @@ final class JobTable {
                 .isPresent();
     }
 
-    boolean isThere() {
+    boolean tablesExist() {
         return database.tables().keySet().containsAll(List.of(JOBS, SUBMISSIONS, OUTPUT));
     }
 
@@ -137,7 +137,7 @@ final class JobTable {
     /** Half of the table is reserved for updates of existing jobs. */
     private void refuseIfFull() {
         TableInfo info = database.tables().get(JOBS);
-        if (info != null && (info.rows() >= MOST || info.bytes() > info.quotaBytes() / 2)) {
+        if (info != null && (info.rows() >= MAX_JOBS || info.bytes() > info.quotaBytes() / 2)) {
             throw new RejectedException(
                     SchedulerError.FULL, info.rows() + " jobs already use " + info.bytes() + " bytes: try again later");
         }
@@ -200,7 +200,7 @@ final class JobTable {
     void whenFinished(String id, CompletableFuture<Job> end) {
         JobCompletion completion = new JobCompletion(this, id, end);
         completion.failWith(job(id).thenAccept(found -> {
-            completion.look(found);
+            completion.completeIfFinished(found);
             if (!end.isDone()) {
                 Watch since = Watch.from(found.orElseThrow().index(), JOBS, KeyRange.only(Key.of(id)));
                 Registration watching = database.watch(since, completion);
@@ -222,7 +222,7 @@ final class JobTable {
     /** All jobs in this member's current state, which may be outdated. */
     List<VersionedJob> known() {
         try (DatabaseSnapshot reading = database.snapshot()) {
-            return isThere() ? all(reading) : List.of();
+            return tablesExist() ? all(reading) : List.of();
         }
     }
 

@@ -19,8 +19,8 @@ import java.util.concurrent.locks.LockSupport;
 public record ProcessTree(String mark) {
 
     private static final String VARIABLE = "CONSORT_FAMILY";
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final long GRACE_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long GRACE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
@@ -59,7 +59,7 @@ public record ProcessTree(String mark) {
     void awaitEnd(long seconds) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         while (System.nanoTime() < deadline && !members().isEmpty()) {
-            LockSupport.parkNanos(GRACE_LOOK_NANOS);
+            LockSupport.parkNanos(GRACE_POLL_NANOS);
         }
     }
 
@@ -71,7 +71,7 @@ public record ProcessTree(String mark) {
      */
     public void kill() {
         long deadline = System.nanoTime() + LIMIT_NANOS;
-        for (int none = 0; none < 2; LockSupport.parkNanos(LOOK_NANOS)) {
+        for (int none = 0; none < 2; LockSupport.parkNanos(POLL_NANOS)) {
             List<ProcessHandle> found = members();
             none = found.isEmpty() ? none + 1 : 0;
             found.forEach(ProcessHandle::destroyForcibly);

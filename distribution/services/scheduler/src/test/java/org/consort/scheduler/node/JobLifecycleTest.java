@@ -45,7 +45,7 @@ class JobLifecycleTest {
     void a_job_is_begun_at_most_once_if_it_says_nothing() {
         Job running = begun(JobLifecycle.submitted(JobSpec.of("true"), NOW));
 
-        Job lost = JobLifecycle.deserted(running, NOW);
+        Job lost = JobLifecycle.orphaned(running, NOW);
 
         assertEquals(LOST, lost.state());
         assertTrue(lost.detail().contains("member a left the group during attempt 1"), lost.detail());
@@ -55,14 +55,14 @@ class JobLifecycleTest {
     void a_job_that_may_is_begun_again_from_its_old_place_as_often_as_it_may() {
         Job running = begun(JobLifecycle.submitted(JobSpec.of("true").attempts(2), NOW));
 
-        Job queued = JobLifecycle.written(JobLifecycle.deserted(running, NOW), 30);
+        Job queued = JobLifecycle.written(JobLifecycle.orphaned(running, NOW), 30);
         assertEquals(QUEUED, queued.state());
         assertEquals(10, queued.index());
 
         Job again = JobLifecycle.written(JobLifecycle.begun(queued, A, NOW), 40);
         assertEquals(2, again.attempt().orElseThrow().number());
         assertEquals(40, again.attempt().orElseThrow().token());
-        assertEquals(LOST, JobLifecycle.deserted(again, NOW).state());
+        assertEquals(LOST, JobLifecycle.orphaned(again, NOW).state());
     }
 
     @Test
@@ -74,7 +74,7 @@ class JobLifecycleTest {
         Job cancelled = JobLifecycle.cancelled(running, NOW);
         assertEquals(RUNNING, cancelled.state());
         assertEquals(CANCELLED, JobLifecycle.ended(cancelled, status(0), NOW).state());
-        assertEquals(CANCELLED, JobLifecycle.deserted(cancelled, NOW).state());
+        assertEquals(CANCELLED, JobLifecycle.orphaned(cancelled, NOW).state());
     }
 
     @Test
@@ -153,8 +153,8 @@ class JobLifecycleTest {
 
         assertEquals(
                 List.of("j2", "j3"),
-                board.beyond(3).stream().map(VersionedJob::id).toList());
-        assertEquals(List.of(), board.beyond(5));
+                board.excessHistory(3).stream().map(VersionedJob::id).toList());
+        assertEquals(List.of(), board.excessHistory(5));
     }
 
     private static VersionedJob version(Job job, long index) {

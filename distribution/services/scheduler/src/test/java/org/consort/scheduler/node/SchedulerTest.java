@@ -139,7 +139,7 @@ class SchedulerTest {
             if (!job.id().equals("reset")) {
                 Job next = job.id().equals("seized")
                         ? JobLifecycle.begun(job.job(), members.group(3).self(), JobTable.now())
-                        : JobLifecycle.deserted(job.job(), JobTable.now());
+                        : JobLifecycle.orphaned(job.job(), JobTable.now());
                 get(intruder.replace(job, next, Optional.empty())).orThrow();
             }
         }
