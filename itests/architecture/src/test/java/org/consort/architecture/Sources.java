@@ -108,11 +108,11 @@ final class Sources {
         for (SourceFile file : files) {
             file.types().stream()
                     .filter(type -> isPublic(type.path()))
-                    .filter(type -> lacksPromise(file, type.path()))
+                    .filter(type -> lacksSummary(file, type.path()))
                     .forEach(type -> wrong.add(type.name()));
             file.methods().stream()
                     .filter(method -> isPublic(method.path()) && !method.isOverride() && !isTest(method))
-                    .filter(method -> lacksPromise(file, method.path()))
+                    .filter(method -> lacksSummary(file, method.path()))
                     .forEach(method -> wrong.add(method.name()));
         }
         return wrong;
@@ -127,14 +127,14 @@ final class Sources {
     }
 
     /** A comment of tags alone promises nothing. */
-    static boolean lacksPromise(SourceFile file, TreePath path) {
+    static boolean lacksSummary(SourceFile file, TreePath path) {
         DocCommentTree comment = file.docs().getDocCommentTree(path);
         return comment == null || comment.getFirstSentence().isEmpty();
     }
 
-    static boolean lacksPackagePromise(SourceFile packageInfo) {
+    static boolean lacksPackageSummary(SourceFile packageInfo) {
         TreePath unit = new TreePath(packageInfo.unit());
-        return lacksPromise(packageInfo, new TreePath(unit, packageInfo.unit().getPackage()));
+        return lacksSummary(packageInfo, new TreePath(unit, packageInfo.unit().getPackage()));
     }
 
     static boolean isExported(SourceFile packageInfo) {

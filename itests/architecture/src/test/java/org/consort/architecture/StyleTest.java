@@ -74,7 +74,7 @@ class StyleTest {
     void every_package_is_described_and_null_marked() {
         Set<String> described = new TreeSet<>();
         packageInfos()
-                .filter(info -> Sources.hasAnnotation(info, "NullMarked") && !Sources.lacksPackagePromise(info))
+                .filter(info -> Sources.hasAnnotation(info, "NullMarked") && !Sources.lacksPackageSummary(info))
                 .forEach(info -> described.add(packageOf(info)));
         Set<String> missing = new TreeSet<>();
         MAIN.forEach(file -> missing.add(packageOf(file)));

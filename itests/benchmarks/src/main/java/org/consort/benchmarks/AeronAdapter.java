@@ -32,7 +32,7 @@ final class AeronAdapter implements ProductAdapter {
     private static final int KEEP_ALIVE_EVERY = 200;
     private static final int SPINS = 10;
     private static final int TRIES = 100;
-    private static final long BETWEEN_TRIES_NANOS = 50_000;
+    private static final long RETRY_NANOS = 50_000;
     private static final int POLL_EVERY = 256;
 
     private final AeronContexts contexts;
@@ -41,7 +41,7 @@ final class AeronAdapter implements ProductAdapter {
     private final ClusteredServiceContainer container;
     private final AeronCluster client;
     // The client is made for one thread; the sender and the one that polls take turns.
-    private final ReentrantLock turn = new ReentrantLock();
+    private final ReentrantLock clientLock = new ReentrantLock();
     private final UnsafeBuffer wrapped = new UnsafeBuffer(new byte[0]);
     private final Thread poller = new Thread(this::poll, "egress");
     private volatile boolean closed;
@@ -67,7 +67,7 @@ final class AeronAdapter implements ProductAdapter {
             if (i < SPINS) {
                 Thread.onSpinWait();
             } else {
-                LockSupport.parkNanos(BETWEEN_TRIES_NANOS);
+                LockSupport.parkNanos(RETRY_NANOS);
             }
         }
         throw new IllegalStateException("no room, or no leader yet");
@@ -94,7 +94,7 @@ final class AeronAdapter implements ProductAdapter {
     }
 
     private boolean offer(byte[] message) {
-        turn.lock();
+        clientLock.lock();
         try {
             wrapped.wrap(message);
             boolean taken = client.offer(wrapped, 0, message.length) > 0;
@@ -107,13 +107,13 @@ final class AeronAdapter implements ProductAdapter {
             }
             return taken;
         } finally {
-            turn.unlock();
+            clientLock.unlock();
         }
     }
 
     private void poll() {
         for (long round = 0; !closed; round++) {
-            turn.lock();
+            clientLock.lock();
             try {
                 client.pollEgress();
                 if (round % KEEP_ALIVE_EVERY == 0) {
@@ -123,7 +123,7 @@ final class AeronAdapter implements ProductAdapter {
                 // Happens between leaders; the next round tries again.
                 System.err.println("aeron client: " + e);
             } finally {
-                turn.unlock();
+                clientLock.unlock();
             }
             LockSupport.parkNanos(EGRESS_NANOS);
         }

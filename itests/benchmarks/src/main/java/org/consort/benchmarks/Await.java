@@ -40,7 +40,7 @@ final class Await {
     }
 
     /** Returns at this {@link System#nanoTime}, which all processes of one machine share. */
-    static void moment(long nanos) {
+    static void sleepUntil(long nanos) {
         for (long now = System.nanoTime(); now < nanos; now = System.nanoTime()) {
             LockSupport.parkNanos(nanos - now);
         }

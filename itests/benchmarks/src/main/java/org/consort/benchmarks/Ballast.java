@@ -49,7 +49,7 @@ final class Ballast {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             for (int i = 0; i < STEPS; i++) {
                 // A step ahead of the log, which must find the pages.
-                Await.moment(startNanos + durationNanos * (i - STEPS / 100) / STEPS);
+                Await.sleepUntil(startNanos + durationNanos * (i - STEPS / 100) / STEPS);
                 channel.truncate(mebibytes * (STEPS - 1 - i) / STEPS * MEBIBYTE);
             }
         } catch (IOException e) {

@@ -24,14 +24,14 @@ final class BarChart {
             """;
 
     /** What is shown in which colour: Consort, another product, or what the machine can do at all. */
-    enum Whose {
+    enum Category {
         OURS,
         OTHERS,
         LIMIT
     }
 
     /** A measured value; the three in one unit. */
-    record Bar(String label, Whose whose, double least, double median, double most) {}
+    record Bar(String label, Category category, double min, double median, double max) {}
 
     /** Values that can be compared. */
     record Panel(String title, List<Bar> bars) {}
@@ -66,29 +66,29 @@ final class BarChart {
     }
 
     private void panel(Panel panel, int top) {
-        double most = panel.bars().stream().mapToDouble(Bar::most).max().orElse(1);
+        double max = panel.bars().stream().mapToDouble(Bar::max).max().orElse(1);
         line("<text class=\"title\" x=\"0\" y=\"%d\">%s</text>", top + 24, panel.title());
         int y = top + HEAD;
         for (Bar bar : panel.bars()) {
-            double scale = LONGEST / most;
+            double scale = LONGEST / max;
             line("<text x=\"%d\" y=\"%d\" text-anchor=\"end\">%s</text>", LEFT - 10, y + 13, bar.label());
             line(
                     "<rect class=\"%s\" x=\"%d\" y=\"%d\" width=\"%.1f\" height=\"18\" rx=\"2\"/>",
-                    bar.whose().name().toLowerCase(Locale.ROOT), LEFT, y, Math.max(1, bar.median() * scale));
-            if (bar.most() > bar.least()) {
+                    bar.category().name().toLowerCase(Locale.ROOT), LEFT, y, Math.max(1, bar.median() * scale));
+            if (bar.max() > bar.min()) {
                 line(
                         "<path class=\"range\" d=\"M%.1f %dH%.1f\"/>",
-                        LEFT + bar.least() * scale, y + 9, LEFT + bar.most() * scale);
+                        LEFT + bar.min() * scale, y + 9, LEFT + bar.max() * scale);
             }
             line(
                     "<text class=\"value\" x=\"%.1f\" y=\"%d\">%s</text>",
-                    LEFT + bar.most() * scale + 8, y + 13, shown(bar.median()));
+                    LEFT + bar.max() * scale + 8, y + 13, format(bar.median()));
             y += ROW;
         }
     }
 
     /** With as many digits as mean something. */
-    static String shown(double value) {
+    static String format(double value) {
         return String.format(Locale.ROOT, value >= 100 ? "%,.0f" : "%.1f", value);
     }
 

@@ -74,7 +74,7 @@ final class BenchmarkMember {
             String[] words = line.split(" ");
             switch (words[0]) {
                 case "LEADER" -> out.println("LEADER " + adapter.isLeader());
-                case "GO" -> go(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]));
+                case "GO" -> runMeasurement(Long.parseLong(words[1]), Boolean.parseBoolean(words[2]));
                 case "STOP" -> sender.stop();
                 case "TALLY" -> out.println("TALLY " + tally());
                 case "KILLED" -> killed(Long.parseLong(words[1]), Long.parseLong(words[2]));
@@ -94,10 +94,10 @@ final class BenchmarkMember {
         goneAt = gone;
     }
 
-    private void go(long startNanos, boolean mustSend) {
+    private void runMeasurement(long startNanos, boolean mustSend) {
         sends = mustSend;
         if (sends) {
-            sender.start(startNanos, startNanos + plan.rushedNanos(), plan.ratePerMember());
+            sender.start(startNanos, startNanos + plan.unthrottledNanos(), plan.ratePerMember());
         }
         if (plan.work() == Work.FAIL || plan.work() == Work.SWITCH) {
             return;
@@ -106,17 +106,17 @@ final class BenchmarkMember {
         long until = from + plan.measuredNanos();
         // Once before the measurement, since the first time loads classes.
         count();
-        Await.moment(from);
+        Await.sleepUntil(from);
         meter.latencies().measure(true);
         Count before = count();
         MemoryWatch memory = new MemoryWatch();
         if (plan.memoryNanos() > 0) {
             memory.watch(from, until, plan.memoryNanos());
         }
-        Await.moment(until);
+        Await.sleepUntil(until);
         meter.latencies().measure(false);
         Count after = count();
-        Await.moment(until + AFTER_WINDOW.toNanos());
+        Await.sleepUntil(until + AFTER_WINDOW.toNanos());
         out.println("RESULT " + result(before, after).addAll(memory.line()));
     }
 

@@ -20,12 +20,12 @@ import java.util.stream.Stream;
 final class ChildJvm {
 
     private final Process process;
-    private final PrintStream orders;
+    private final PrintStream commands;
     private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
 
     private ChildJvm(Process process) {
         this.process = process;
-        this.orders = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
+        this.commands = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
         Thread reader = new Thread(this::read, "answers");
         reader.setDaemon(true);
         reader.start();
@@ -56,8 +56,8 @@ final class ChildJvm {
         return command;
     }
 
-    void tell(String order) {
-        orders.println(order);
+    void send(String command) {
+        commands.println(command);
     }
 
     /**
@@ -93,7 +93,7 @@ final class ChildJvm {
     /** Freezes it and its child processes for so long, as happens when a machine is migrated or swaps: by signals, which only Unix has. */
     void freeze(Duration time) throws IOException, InterruptedException {
         signal("-STOP");
-        Await.moment(System.nanoTime() + time.toNanos());
+        Await.sleepUntil(System.nanoTime() + time.toNanos());
         signal("-CONT");
     }
 

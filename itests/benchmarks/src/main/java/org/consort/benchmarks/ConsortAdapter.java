@@ -33,7 +33,7 @@ final class ConsortAdapter implements ProductAdapter {
 
     static final Set<String> OPTIONS = Set.of("policy", "found", "transport", "security", "state", "mib");
 
-    private static final Duration TO_GATHER = Duration.ofSeconds(45);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(45);
 
     private final Node node;
     private final Group group;
@@ -49,8 +49,8 @@ final class ConsortAdapter implements ProductAdapter {
         tap = new Tap(sink);
         group = node.join(ConsortSettings.group(location, protocol), tap);
         group.joined().get();
-        Await.until(TO_GATHER, "a view of all", () -> group.view().size() == location.members());
-        Await.until(TO_GATHER, "a leader", () -> ConsortSettings.knowsLeader(group));
+        Await.until(STARTUP_TIMEOUT, "a view of all", () -> group.view().size() == location.members());
+        Await.until(STARTUP_TIMEOUT, "a leader", () -> ConsortSettings.knowsLeader(group));
     }
 
     /** Members that order by this protocol. */

@@ -22,7 +22,7 @@ import org.consort.Receipt;
  */
 final class ConsortApiAdapter implements ProductAdapter {
 
-    private static final Duration TO_GATHER = Duration.ofSeconds(45);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(45);
 
     private final Node node;
     private final Group group;
@@ -33,7 +33,7 @@ final class ConsortApiAdapter implements ProductAdapter {
         long slowNanos = location.index() == 0 ? location.options().number("slow", 0) * 1000 : 0;
         group.listen(new DeliveryListener(sink, slowNanos));
         group.joined().get();
-        Await.until(TO_GATHER, "a view of all", () -> group.view().size() == location.members());
+        Await.until(STARTUP_TIMEOUT, "a view of all", () -> group.view().size() == location.members());
     }
 
     @Override

@@ -7,7 +7,7 @@ import java.util.List;
 /** What the members have delivered when nobody sends any more: the check at the end of every run. */
 final class DeliveryCheck {
 
-    private static final Duration TO_SETTLE = Duration.ofSeconds(5);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
     private static final long POLL_NANOS = 50_000_000;
 
     private final List<ResultLine> tallies;
@@ -18,15 +18,15 @@ final class DeliveryCheck {
 
     /** Stops the senders, and waits until all members have everything. The wait has a limit, since something may be lost. */
     static DeliveryCheck of(MemberProcesses members) throws IOException, InterruptedException {
-        members.tellAll("STOP");
-        long end = System.nanoTime() + TO_SETTLE.toNanos();
+        members.sendToAll("STOP");
+        long end = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
         while (true) {
             List<ResultLine> tallies =
                     members.ask("TALLY").stream().map(ResultLine::parse).toList();
             if (isSettled(tallies) || System.nanoTime() > end) {
                 return new DeliveryCheck(tallies);
             }
-            Await.moment(System.nanoTime() + POLL_NANOS);
+            Await.sleepUntil(System.nanoTime() + POLL_NANOS);
         }
     }
 

@@ -79,7 +79,7 @@ public final class DirectMessageRates {
         long[][] rates = new long[VARIANTS.size()][ROUNDS];
         for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
             for (int i = 0; i < VARIANTS.size(); i++) {
-                client.tell(work + " " + VARIANTS.get(i));
+                client.send(work + " " + VARIANTS.get(i));
                 rates[i][Math.max(0, round)] = Long.parseLong(client.await("RATE", TIMEOUT));
             }
         }

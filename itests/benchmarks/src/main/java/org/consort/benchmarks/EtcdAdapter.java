@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  */
 final class EtcdAdapter implements ProductAdapter {
 
-    private static final Duration TO_GATHER = Duration.ofSeconds(60);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
     private static final int CLIENTS = 0;
     private static final int SERVERS = 1;
     private static final int ROWS_LIMIT_BYTES = 1 << 28;
@@ -41,7 +41,7 @@ final class EtcdAdapter implements ProductAdapter {
                         "127.0.0.1", location.port(CLIENTS), InsecureChannelCredentials.create())
                 .maxInboundMessageSize(ROWS_LIMIT_BYTES)
                 .build();
-        Await.until(TO_GATHER, "a server with a leader", () -> leader() != 0);
+        Await.until(STARTUP_TIMEOUT, "a server with a leader", () -> leader() != 0);
     }
 
     private static List<String> command(MemberLocation location) {

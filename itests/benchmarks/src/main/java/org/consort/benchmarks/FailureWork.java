@@ -24,13 +24,13 @@ final class FailureWork {
     }
 
     ResultLine run(long start) throws IOException, InterruptedException {
-        Await.moment(start + plan.warmNanos());
+        Await.sleepUntil(start + plan.warmNanos());
         int victim = victim();
         long killedAt = System.nanoTime();
         members.kill(victim);
         long goneAt = System.nanoTime();
         // Questions take CPU from the survivors.
-        Await.moment(goneAt + POLL_NANOS);
+        Await.sleepUntil(goneAt + POLL_NANOS);
         CpuLoad before = CpuLoad.now(members.processes());
         watch(killedAt, goneAt);
         ResultLine stopped = members.stopped(killedAt, System.nanoTime());
@@ -50,12 +50,12 @@ final class FailureWork {
     }
 
     private void watch(long killedAt, long goneAt) throws IOException, InterruptedException {
-        members.tellAll("KILLED " + killedAt + " " + goneAt);
+        members.sendToAll("KILLED " + killedAt + " " + goneAt);
         long end = killedAt + plan.options().number("limit", LIMIT_MILLIS) * 1_000_000;
         while (System.nanoTime() < end && members.ask("PROGRESS").contains("false")) {
-            Await.moment(System.nanoTime() + POLL_NANOS);
+            Await.sleepUntil(System.nanoTime() + POLL_NANOS);
         }
-        Await.moment(System.nanoTime() + AFTERMATH_NANOS);
+        Await.sleepUntil(System.nanoTime() + AFTERMATH_NANOS);
     }
 
     private ResultLine gaps() throws IOException, InterruptedException {

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class GapLog {
 
     /** Shorter ones are not kept: they come by the thousand. */
-    static final long LEAST_NANOS = 100_000;
+    static final long MIN_NANOS = 100_000;
 
     private final AtomicInteger count = new AtomicInteger();
     private long[] begin = new long[1 << 12];
@@ -18,7 +18,7 @@ final class GapLog {
     void delivered(long nowNanos) {
         long before = last;
         last = nowNanos;
-        if (before != 0 && nowNanos - before >= LEAST_NANOS) {
+        if (before != 0 && nowNanos - before >= MIN_NANOS) {
             add(before, nowNanos);
         }
     }
@@ -34,7 +34,7 @@ final class GapLog {
         count.set(next + 1);
     }
 
-    /** The longest that overlaps this time, whole; 0 if all were shorter than {@link #LEAST_NANOS}. */
+    /** The longest that overlaps this time, whole; 0 if all were shorter than {@link #MIN_NANOS}. */
     long longest(long from, long until) {
         int known = count.get();
         long longest = 0;

@@ -38,7 +38,7 @@ final class GroupRun {
             long start = System.nanoTime() + HEADSTART_NANOS;
             int sender = plan.work().hasOneSender() ? soleSender(leader) : NOBODY;
             for (int i = 0; i < members.size(); i++) {
-                members.tell(i, "GO " + start + " " + (sender == NOBODY || sender == i));
+                members.send(i, "GO " + start + " " + (sender == NOBODY || sender == i));
             }
             ballast.free(start, plan.warmNanos() + plan.measuredNanos());
             ResultLine line = head();
@@ -77,9 +77,9 @@ final class GroupRun {
         long from = start + plan.warmNanos();
         // Once before the measurement, since the first time loads classes.
         CpuLoad.now(members.processes());
-        Await.moment(from);
+        Await.sleepUntil(from);
         CpuLoad before = CpuLoad.now(members.processes());
-        Await.moment(from + plan.measuredNanos());
+        Await.sleepUntil(from + plan.measuredNanos());
         CpuLoad after = CpuLoad.now(members.processes());
         List<ResultLine> results = new ArrayList<>();
         members.await("RESULT").forEach(answer -> results.add(ResultLine.parse(answer)));

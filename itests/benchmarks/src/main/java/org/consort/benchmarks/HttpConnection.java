@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
  */
 final class HttpConnection implements Closeable {
 
-    private static final int LONGEST_ANSWER = 1 << 17;
+    private static final int MAX_ANSWER = 1 << 17;
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final String OK = "HTTP/1.1 200 ";
     private static final String LENGTH = "\r\nContent-Length: ";
@@ -21,7 +21,7 @@ final class HttpConnection implements Closeable {
 
     private final Socket socket;
     private final String headers;
-    private final byte[] buffer = new byte[LONGEST_ANSWER];
+    private final byte[] buffer = new byte[MAX_ANSWER];
 
     HttpConnection(int port) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
@@ -35,7 +35,7 @@ final class HttpConnection implements Closeable {
      *
      * @throws IOException if the status is not 200; says what it is
      */
-    String ask(String request, String body) throws IOException {
+    String request(String request, String body) throws IOException {
         socket.getOutputStream()
                 .write((request + headers + body.length() + END + body).getBytes(StandardCharsets.ISO_8859_1));
         String answer = "";

@@ -50,7 +50,7 @@ record HttpNode(Process process, int port) {
     /** A number of the group's statistics; -1 as long as there is none. */
     long statistic(String name) {
         try (HttpConnection connection = new HttpConnection(port)) {
-            String all = connection.ask("GET /v1/groups/main/statistics", "");
+            String all = connection.request("GET /v1/groups/main/statistics", "");
             Matcher value = Pattern.compile("\"" + Pattern.quote(name) + "\":\"(\\d+)\"")
                     .matcher(all);
             return value.find() ? Long.parseLong(value.group(1)) : -1;

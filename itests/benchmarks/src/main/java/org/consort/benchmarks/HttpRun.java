@@ -87,9 +87,9 @@ final class HttpRun {
                 nodes.stream().map(node -> node.process().toHandle()).toList();
         long suspicions = sum("suspicions");
         long views = sum("view.number");
-        Await.moment(from);
+        Await.sleepUntil(from);
         CpuLoad before = CpuLoad.now(processes);
-        Await.moment(from + measured);
+        Await.sleepUntil(from + measured);
         CpuLoad after = CpuLoad.now(processes);
         RawMeter all = new RawMeter(from, from + measured);
         try {
@@ -118,7 +118,7 @@ final class HttpRun {
                             new HttpConnection(nodes.get(0).port())) {
                         for (int number = index; !meter.isOver(); number++) {
                             long sent = System.nanoTime();
-                            work.once(connection, number);
+                            work.execute(connection, number);
                             meter.trip(sent);
                         }
                         result.complete(meter);

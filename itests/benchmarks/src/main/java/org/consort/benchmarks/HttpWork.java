@@ -21,19 +21,19 @@ enum HttpWork {
 
     /** Makes the rows. */
     static void prepare(HttpConnection connection) throws IOException {
-        connection.ask("PUT " + GROUP + "/tables/bench", "");
+        connection.request("PUT " + GROUP + "/tables/bench", "");
         for (int row = 0; row < ROWS; row++) {
-            PUT.once(connection, row);
+            PUT.execute(connection, row);
         }
     }
 
     /** Does it once more; the number counts the times. */
-    void once(HttpConnection connection, int number) throws IOException {
+    void execute(HttpConnection connection, int number) throws IOException {
         switch (this) {
-            case SUBMIT -> connection.ask("POST " + GROUP + "/messages", VALUE);
-            case PUT -> connection.ask("PUT " + ROW + number % ROWS, VALUE);
-            case GET -> connection.ask("GET " + ROW + number % ROWS, "");
-            case MIXED -> values()[number % MIXED.ordinal()].once(connection, number);
+            case SUBMIT -> connection.request("POST " + GROUP + "/messages", VALUE);
+            case PUT -> connection.request("PUT " + ROW + number % ROWS, VALUE);
+            case GET -> connection.request("GET " + ROW + number % ROWS, "");
+            case MIXED -> values()[number % MIXED.ordinal()].execute(connection, number);
         }
     }
 }

@@ -12,7 +12,7 @@ import org.jgroups.util.MessageBatch;
 /** JGroups with total order: the shipped TCP stack, with SEQUENCER or SEQUENCER2 where sequencer.xml has it. */
 final class JGroupsAdapter implements ProductAdapter {
 
-    private static final Duration TO_GATHER = Duration.ofSeconds(30);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(30);
 
     private final JChannel channel;
 
@@ -20,12 +20,12 @@ final class JGroupsAdapter implements ProductAdapter {
         channel =
                 new JChannel(new ByteArrayInputStream(stack(sequencer, location).getBytes(StandardCharsets.UTF_8)));
         channel.name("m" + location.index()).setDiscardOwnMessages(false);
-        channel.setReceiver(new Taker(sink));
+        channel.setReceiver(new SinkReceiver(sink));
         // One after the other: otherwise each founds a group, and they merge only after seconds.
         location.awaitTurn();
         channel.connect("bench" + location.basePort());
         location.passTurn();
-        Await.until(TO_GATHER, "a view of all", () -> channel.getView().size() == location.members());
+        Await.until(STARTUP_TIMEOUT, "a view of all", () -> channel.getView().size() == location.members());
         JGroupsStack.settle();
     }
 
@@ -64,7 +64,7 @@ final class JGroupsAdapter implements ProductAdapter {
                         sequencer);
     }
 
-    private record Taker(Sink sink) implements Receiver {
+    private record SinkReceiver(Sink sink) implements Receiver {
 
         @Override
         public void receive(Message message) {

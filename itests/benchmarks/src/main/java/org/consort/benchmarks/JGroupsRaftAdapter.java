@@ -22,7 +22,7 @@ final class JGroupsRaftAdapter implements ProductAdapter {
                     JGroupsStack.OPTIONS.stream(), Stream.of("log", "commits", "maxlog"))
             .collect(Collectors.toUnmodifiableSet());
 
-    private static final Duration TO_GATHER = Duration.ofSeconds(30);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(30);
 
     private final JChannel channel;
     private final RaftHandle handle;
@@ -38,7 +38,7 @@ final class JGroupsRaftAdapter implements ProductAdapter {
         channel.connect("raft" + location.basePort());
         location.passTurn();
         Await.until(
-                TO_GATHER,
+                STARTUP_TIMEOUT,
                 "a view of all, and a leader",
                 () -> channel.getView().size() == location.members() && raft.leader() != null);
         JGroupsStack.settle();

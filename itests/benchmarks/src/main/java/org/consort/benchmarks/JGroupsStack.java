@@ -19,7 +19,7 @@ final class JGroupsStack {
 
     /** SEQUENCER sends one message at a time while its view is new: that is no part of what is measured. */
     static void settle() {
-        Await.moment(System.nanoTime() + SETTLING_NANOS);
+        Await.sleepUntil(System.nanoTime() + SETTLING_NANOS);
     }
 
     static String transport(MemberLocation location) {

@@ -30,7 +30,7 @@ public final class LargeJoin {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final String ALL_HEAP = String.valueOf(Runtime.getRuntime().maxMemory());
     private static final long MILLI = 1_000_000L;
-    private static final long AGAIN_NANOS = MILLI;
+    private static final long RETRY_NANOS = MILLI;
 
     /** A group that has 1 GiB of state has usually run for long enough that the JIT compiler is idle. */
     private static final long WARM_UP_NANOS = 20_000_000_000L;
@@ -48,7 +48,7 @@ public final class LargeJoin {
     /** Of its own: members that were killed leave files, and wait for each other if they find them. */
     private final RunFolders folders = RunFolders.configured(true);
 
-    private final Sleeper sleeper = new Sleeper();
+    private final HiccupMeter hiccups = new HiccupMeter();
 
     private LargeJoin(List<String> words) {
         this.words = words;
@@ -74,7 +74,7 @@ public final class LargeJoin {
     }
 
     private void run(long warmUpNanos, int joins) throws IOException, InterruptedException {
-        sleeper.start();
+        hiccups.start();
         for (int i = 0; i < 2; i++) {
             launch();
             ask(i, "JOIN");
@@ -82,11 +82,11 @@ public final class LargeJoin {
         ask(0, "FILL");
         System.out.println("MiB of state: " + ask(1, "SIZE"));
         write("1");
-        Await.moment(System.nanoTime() + warmUpNanos);
+        Await.sleepUntil(System.nanoTime() + warmUpNanos);
         stop();
         for (String writers : words.size() > 4 ? words.subList(4, words.size()) : List.of("1")) {
             write(writers);
-            Await.moment(System.nanoTime() + ALONE_NANOS);
+            Await.sleepUntil(System.nanoTime() + ALONE_NANOS);
             System.out.println("writers=" + writers + " no joiner " + stop());
             for (int i = 0; i < joins; i++) {
                 join(writers);
@@ -113,13 +113,13 @@ public final class LargeJoin {
     }
 
     private void write(String writers) throws IOException {
-        sleeper.longest();
-        members.get(1).tell("WRITE " + writers);
+        hiccups.longest();
+        members.get(1).send("WRITE " + writers);
     }
 
     /** Next to the longest write, this says how late a sleeping thread woke up: so much was due to the machine. */
     private String stop() throws IOException, InterruptedException {
-        return ask(1, "STOP") + " sleeper_ms=" + sleeper.longest() / MILLI;
+        return ask(1, "STOP") + " sleeper_ms=" + hiccups.longest() / MILLI;
     }
 
     private static long millisSince(long nanos) {
@@ -149,16 +149,16 @@ public final class LargeJoin {
     }
 
     private String ask(int member, String order) throws IOException, InterruptedException {
-        members.get(member).tell(order);
+        members.get(member).send(order);
         return members.get(member).await(order, LIMIT);
     }
 
     /** Wants to wake up every millisecond. */
-    private static final class Sleeper extends Thread {
+    private static final class HiccupMeter extends Thread {
 
         private final AtomicLong longestNanos = new AtomicLong();
 
-        Sleeper() {
+        HiccupMeter() {
             super("sleeper");
             setDaemon(true);
         }
@@ -166,8 +166,8 @@ public final class LargeJoin {
         @Override
         public void run() {
             for (long begin = System.nanoTime(); ; begin = System.nanoTime()) {
-                Await.moment(begin + AGAIN_NANOS);
-                longestNanos.accumulateAndGet(System.nanoTime() - begin - AGAIN_NANOS, Math::max);
+                Await.sleepUntil(begin + RETRY_NANOS);
+                longestNanos.accumulateAndGet(System.nanoTime() - begin - RETRY_NANOS, Math::max);
             }
         }
 
@@ -262,7 +262,7 @@ public final class LargeJoin {
                     if (!(e.getCause() instanceof NotExecutedException)) {
                         throw e;
                     }
-                    Await.moment(System.nanoTime() + AGAIN_NANOS);
+                    Await.sleepUntil(System.nanoTime() + RETRY_NANOS);
                 }
             }
         }

@@ -75,7 +75,7 @@ interface LargeState {
         private static final String NAME = "large";
         private static final int ROW = 1024;
         private static final int ROWS = MEBIBYTE / ROW;
-        private static final int UNDER_WAY = 8;
+        private static final int IN_FLIGHT = 8;
 
         @Override
         public void fill() {
@@ -88,7 +88,7 @@ interface LargeState {
                     rows.put(NAME, Key.of(piece * ROWS + row), new byte[ROW]);
                 }
                 underWay.add(database.submit(rows.build()));
-                if (underWay.size() == UNDER_WAY) {
+                if (underWay.size() == IN_FLIGHT) {
                     underWay.remove(0).join();
                 }
             }

@@ -9,7 +9,7 @@ import org.HdrHistogram.Histogram;
  */
 final class Latencies {
 
-    private static final long LONGEST_NANOS = 60_000_000_000L;
+    private static final long MAX_NANOS = 60_000_000_000L;
 
     private final Histogram measured = histogram();
     private final Histogram others = histogram();
@@ -17,7 +17,7 @@ final class Latencies {
 
     /** An empty one that takes all that these take. */
     static Histogram histogram() {
-        return new Histogram(LONGEST_NANOS, 3);
+        return new Histogram(MAX_NANOS, 3);
     }
 
     /** Starts or stops counting them. */
@@ -26,7 +26,7 @@ final class Latencies {
     }
 
     void record(long nanos) {
-        current.recordValue(Math.min(Math.max(0, nanos), LONGEST_NANOS));
+        current.recordValue(Math.min(Math.max(0, nanos), MAX_NANOS));
     }
 
     /** To be read when a later write of the recording thread has been seen. */

@@ -47,7 +47,7 @@ final class MapBenchmarkMember {
             String[] words = line.split(" ");
             switch (words[0]) {
                 case "LEADER" -> out.println("LEADER " + adapter.isLeader());
-                case "GO" -> go(Long.parseLong(words[1]));
+                case "GO" -> runMeasurement(Long.parseLong(words[1]));
                 case "STOP" -> clients.forEach(MapClient::stop);
                 case "TALLY" -> out.println("TALLY " + tally());
                 default -> throw new IOException("unknown command: " + line);
@@ -55,21 +55,21 @@ final class MapBenchmarkMember {
         }
     }
 
-    private void go(long startNanos) {
+    private void runMeasurement(long startNanos) {
         long from = startNanos + plan.warmNanos();
         long until = from + plan.measuredNanos();
         clients.forEach(client -> client.start(startNanos));
-        Await.moment(from);
+        Await.sleepUntil(from);
         clients.forEach(client -> client.latencies().measure(true));
         long before = sum(MapClient::done);
         MemoryWatch memory = new MemoryWatch();
         if (plan.memoryNanos() > 0) {
             memory.watch(from, until, plan.memoryNanos());
         }
-        Await.moment(until);
+        Await.sleepUntil(until);
         clients.forEach(client -> client.latencies().measure(false));
         long done = sum(MapClient::done) - before;
-        Await.moment(until + AFTER_WINDOW.toNanos());
+        Await.sleepUntil(until + AFTER_WINDOW.toNanos());
         sum(MapClient::done);
         Histogram latency = Latencies.histogram();
         clients.forEach(client -> latency.add(client.latencies().measured()));

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MapClient {
 
-    private static final long AFTER_REFUSAL_NANOS = 1_000_000;
+    private static final long RETRY_NANOS = 1_000_000;
     private static final int KEYS = 100;
 
     private final ReplicatedMap map;
@@ -22,7 +22,7 @@ final class MapClient {
     private final int self;
     private final int size;
     private final int firstKey;
-    private final Asked[] underWay;
+    private final PendingRequest[] inFlight;
     private final long[] versions;
     private final long[] acknowledged;
     private final Latencies latencies = new Latencies();
@@ -32,9 +32,9 @@ final class MapClient {
     private volatile boolean over;
 
     /** A request in flight: its number, and when it began. */
-    private record Asked(@Nullable Request request, long number, long beganNanos) {}
+    private record PendingRequest(@Nullable Request request, long number, long beganNanos) {}
 
-    private static final Asked NOTHING = new Asked(null, 0, 0);
+    private static final PendingRequest NOTHING = new PendingRequest(null, 0, 0);
 
     /** Makes a client that differs from all others of the group by its number. */
     MapClient(ReplicatedMap map, RunPlan plan, int self, int number) {
@@ -42,8 +42,8 @@ final class MapClient {
         this.work = plan.work();
         this.self = self;
         this.size = plan.size();
-        this.underWay = new Asked[plan.window()];
-        Arrays.fill(underWay, NOTHING);
+        this.inFlight = new PendingRequest[plan.window()];
+        Arrays.fill(inFlight, NOTHING);
         // Each key has one request in flight.
         int keys = Math.max(KEYS, plan.window());
         this.firstKey = number * keys;
@@ -99,30 +99,30 @@ final class MapClient {
     }
 
     private void run(long startNanos) {
-        Await.moment(startNanos);
+        Await.sleepUntil(startNanos);
         for (long number = 0; running; number++) {
-            int slot = (int) (number % underWay.length);
-            finish(underWay[slot]);
-            underWay[slot] = begin(number);
+            int slot = (int) (number % inFlight.length);
+            finish(inFlight[slot]);
+            inFlight[slot] = begin(number);
         }
-        for (Asked asked : underWay) {
+        for (PendingRequest asked : inFlight) {
             finish(asked);
         }
         over = true;
     }
 
-    private Asked begin(long number) {
+    private PendingRequest begin(long number) {
         int at = (int) (number % versions.length);
         long now = System.nanoTime();
         try {
-            return new Asked(ask(number, at), number, now);
+            return new PendingRequest(sendRequest(number, at), number, now);
         } catch (Exception e) {
             refused(at, e);
             return NOTHING;
         }
     }
 
-    private Request ask(long number, int at) throws Exception {
+    private Request sendRequest(long number, int at) throws Exception {
         int key = firstKey + at;
         return switch (work) {
             case LOCK -> map.lockAndUnlock(key);
@@ -138,7 +138,7 @@ final class MapClient {
         return value;
     }
 
-    private void finish(Asked asked) {
+    private void finish(PendingRequest asked) {
         if (asked.request() == null) {
             return;
         }
@@ -157,7 +157,7 @@ final class MapClient {
         if (refused.getAndIncrement() == 0) {
             System.err.println("not done: " + why);
         }
-        LockSupport.parkNanos(AFTER_REFUSAL_NANOS);
+        LockSupport.parkNanos(RETRY_NANOS);
         Row row = map.rows().get(firstKey + at);
         versions[at] = row == null ? 0 : row.version();
     }

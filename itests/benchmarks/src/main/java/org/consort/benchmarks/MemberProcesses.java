@@ -16,8 +16,8 @@ import java.util.stream.Stream;
  */
 final class MemberProcesses implements AutoCloseable {
 
-    private static final Duration TO_GATHER = Duration.ofSeconds(60);
-    private static final Duration TO_ANSWER = Duration.ofSeconds(8);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(8);
 
     private final RunFolders folders;
     private final Namespaces network = new Namespaces();
@@ -41,7 +41,7 @@ final class MemberProcesses implements AutoCloseable {
                 processes.members.add(processes.member(plan, i, basePort));
             }
             for (ChildJvm member : processes.members) {
-                member.await("READY", TO_GATHER);
+                member.await("READY", STARTUP_TIMEOUT);
             }
             return processes;
         } catch (IOException | InterruptedException | RuntimeException e) {
@@ -53,7 +53,7 @@ final class MemberProcesses implements AutoCloseable {
     private ChildJvm member(RunPlan plan, int index, int basePort) throws IOException {
         String folder = folders.data().resolve("m" + index).toString();
         List<String> arguments = new ArrayList<>(List.of(String.valueOf(index), String.valueOf(basePort), folder));
-        arguments.addAll(plan.asWords());
+        arguments.addAll(plan.toArguments());
         String name = plan.product().word() + "-" + index;
         Path stops = folders.logs().resolve(name + ".safepoints");
         safepoints.add(stops);
@@ -70,24 +70,24 @@ final class MemberProcesses implements AutoCloseable {
         return members.size();
     }
 
-    void tell(int member, String order) {
-        members.get(member).tell(order);
+    void send(int member, String command) {
+        members.get(member).send(command);
     }
 
-    void tellAll(String order) {
-        members.forEach(member -> member.tell(order));
+    void sendToAll(String command) {
+        members.forEach(member -> member.send(command));
     }
 
     /** Sends all the same command, and returns the answers that begin with the same word. */
-    List<String> ask(String order) throws IOException, InterruptedException {
-        tellAll(order);
-        return await(order);
+    List<String> ask(String command) throws IOException, InterruptedException {
+        sendToAll(command);
+        return await(command);
     }
 
     /** Sends all the same command with words behind it, and returns the answers that begin with the command. */
-    List<String> ask(String order, String words) throws IOException, InterruptedException {
-        tellAll(order + " " + words);
-        return await(order);
+    List<String> ask(String command, String arguments) throws IOException, InterruptedException {
+        sendToAll(command + " " + arguments);
+        return await(command);
     }
 
     /** The next answer of one member that begins with this word. */
@@ -99,7 +99,7 @@ final class MemberProcesses implements AutoCloseable {
     List<String> await(String word) throws IOException, InterruptedException {
         List<String> answers = new ArrayList<>();
         for (ChildJvm member : members) {
-            answers.add(member.await(word, TO_ANSWER));
+            answers.add(member.await(word, RESPONSE_TIMEOUT));
         }
         return answers;
     }

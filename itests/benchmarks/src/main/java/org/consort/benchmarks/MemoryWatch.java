@@ -32,12 +32,12 @@ final class MemoryWatch {
     /** Looks at every interval until a moment. */
     void watch(long fromNanos, long untilNanos, long intervalNanos) {
         for (long at = fromNanos; at <= untilNanos; at += intervalNanos) {
-            Await.moment(at);
-            look();
+            Await.sleepUntil(at);
+            sample();
         }
     }
 
-    private void look() {
+    private void sample() {
         System.gc();
         live.add(ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / MEBI);
         resident.add(resident());
@@ -60,10 +60,10 @@ final class MemoryWatch {
     ResultLine line() {
         return live.isEmpty()
                 ? new ResultLine()
-                : new ResultLine().add("live_mb", words(live)).add("rss_mb", words(resident));
+                : new ResultLine().add("live_mb", commaSeparated(live)).add("rss_mb", commaSeparated(resident));
     }
 
-    private static String words(List<Long> values) {
+    private static String commaSeparated(List<Long> values) {
         return values.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
 }

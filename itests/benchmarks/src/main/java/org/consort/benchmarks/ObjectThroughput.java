@@ -67,13 +67,13 @@ public final class ObjectThroughput {
     }
 
     private static long[] measure(List<ChildJvm> members, String workload) throws IOException, InterruptedException {
-        members.forEach(member -> member.tell(workload));
-        Await.moment(System.nanoTime() + WARM_UP_NANOS);
+        members.forEach(member -> member.send(workload));
+        Await.sleepUntil(System.nanoTime() + WARM_UP_NANOS);
         long[] rates = new long[SAMPLES];
         for (int i = 0; i < SAMPLES; i++) {
             long begin = System.nanoTime();
             long before = total(members, "COUNT");
-            Await.moment(begin + SAMPLE_NANOS);
+            Await.sleepUntil(begin + SAMPLE_NANOS);
             rates[i] = (long) ((total(members, "COUNT") - before) * 1e9 / (System.nanoTime() - begin));
         }
         total(members, "STOP");
@@ -82,7 +82,7 @@ public final class ObjectThroughput {
     }
 
     private static long total(List<ChildJvm> members, String command) throws IOException, InterruptedException {
-        members.forEach(member -> member.tell(command));
+        members.forEach(member -> member.send(command));
         long total = 0;
         for (ChildJvm member : members) {
             total += Long.parseLong(member.await("DONE", LIMIT));

@@ -62,7 +62,7 @@ record Options(Map<String, String> words) {
     }
 
     /** The same again, as words. */
-    List<String> asWords() {
+    List<String> toArguments() {
         return words.entrySet().stream()
                 .map(word -> word.getKey() + "=" + word.getValue())
                 .toList();

@@ -26,40 +26,40 @@ final class ProtocolChangeWork {
     ResultLine run(long start) throws IOException, InterruptedException {
         int times = Math.toIntExact(plan.options().number("switches", 100));
         long restMillis = plan.options().number("rest", 50);
-        Await.moment(start + plan.warmNanos());
+        Await.sleepUntil(start + plan.warmNanos());
         // An even number, so that the group is back on the protocol that it began with.
         int first = Math.toIntExact(plan.options().number("before", 200) / 2 * 2);
         if (first > 0) {
             change(first, restMillis);
-            Await.moment(System.nanoTime() + SETTLE_NANOS);
+            Await.sleepUntil(System.nanoTime() + SETTLE_NANOS);
         }
-        long calmFrom = System.nanoTime();
-        Await.moment(calmFrom + times * restMillis * 1_000_000);
+        long baselineFrom = System.nanoTime();
+        Await.sleepUntil(baselineFrom + times * restMillis * 1_000_000);
         CpuLoad before = CpuLoad.now(members.processes());
         long began = System.nanoTime();
         ResultLine switched = change(times, restMillis);
         long over = System.nanoTime();
         CpuLoad after = CpuLoad.now(members.processes());
-        Await.moment(over + SETTLE_NANOS);
+        Await.sleepUntil(over + SETTLE_NANOS);
         List<TimeSpan> spans = TimeSpan.read(switched.text("spans"));
         ResultLine line = new ResultLine().add("switches", switched.text("changed"));
         pauses(line, "pause", longest(spans));
-        pauses(line, "calm", longest(calm(calmFrom, began, (over - began) / times)));
+        pauses(line, "calm", longest(baselineSpans(baselineFrom, began, (over - began) / times)));
         line.add("change_max_ms", switched.text("longest_ms"));
         for (int i = 0; i < members.size(); i++) {
-            members.tell(i, "PAUSES");
+            members.send(i, "PAUSES");
             line.add("own_" + i, members.await(i, "PAUSES", EACH));
         }
         return line.addAll(members.stopped(began, over)).addAll(after.since(before, over - began));
     }
 
     private ResultLine change(int times, long restMillis) throws IOException, InterruptedException {
-        members.tell(0, "SWITCH " + times + " " + restMillis);
+        members.send(0, "SWITCH " + times + " " + restMillis);
         return ResultLine.parse(members.await(0, "SWITCHED", EACH.multipliedBy(times + 1L)));
     }
 
     /** As many spans of this length as there is room for, but one at least. */
-    private static List<TimeSpan> calm(long from, long until, long length) {
+    private static List<TimeSpan> baselineSpans(long from, long until, long length) {
         List<TimeSpan> spans = new ArrayList<>();
         for (long at = from; at + length <= until; at += length) {
             spans.add(new TimeSpan(at, at + length));

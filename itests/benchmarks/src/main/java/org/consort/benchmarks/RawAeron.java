@@ -22,7 +22,7 @@ final class RawAeron implements AutoCloseable {
     private static final int TERM = 4 << 20;
 
     private final MediaDriver driver;
-    private final AgentInvoker turning;
+    private final AgentInvoker driverInvoker;
     private final Aeron aeron;
     private final AgentInvoker conductor;
     private final Subscription in;
@@ -35,11 +35,11 @@ final class RawAeron implements AutoCloseable {
                 .dirDeleteOnStart(true)
                 .dirDeleteOnShutdown(true)
                 .threadingMode(ThreadingMode.INVOKER));
-        turning = driver.sharedAgentInvoker();
+        driverInvoker = driver.sharedAgentInvoker();
         aeron = Aeron.connect(new Aeron.Context()
                 .aeronDirectoryName(folder.toString())
                 .useConductorAgentInvoker(true)
-                .driverAgentInvoker(turning));
+                .driverAgentInvoker(driverInvoker));
         conductor = aeron.conductorAgentInvoker();
         in = aeron.addSubscription(channel(listens), STREAM);
         out = aeron.addExclusivePublication(channel(sends) + "|term-length=" + TERM, STREAM);
@@ -54,7 +54,7 @@ final class RawAeron implements AutoCloseable {
         try (RawAeron end = new RawAeron(port, port + 1)) {
             FragmentHandler echo = (buffer, offset, length, header) -> {
                 while (end.out.offer(buffer, offset, length) < 0) {
-                    end.turn();
+                    end.doWork();
                 }
             };
             System.out.println("READY");
@@ -73,7 +73,7 @@ final class RawAeron implements AutoCloseable {
                 came[0] = 0;
                 long sent = System.nanoTime();
                 while (end.out.offer(message) < 0 && !meter.isOver()) {
-                    end.turn();
+                    end.doWork();
                 }
                 while (came[0] < size && !meter.isOver()) {
                     end.poll(take);
@@ -84,14 +84,14 @@ final class RawAeron implements AutoCloseable {
     }
 
     private void poll(FragmentHandler handler) {
-        int work = turning.invoke() + conductor.invoke() + in.poll(handler, FRAGMENTS);
+        int work = driverInvoker.invoke() + conductor.invoke() + in.poll(handler, FRAGMENTS);
         if (work == 0) {
             YieldingIdleStrategy.INSTANCE.idle();
         }
     }
 
-    private void turn() {
-        turning.invoke();
+    private void doWork() {
+        driverInvoker.invoke();
         conductor.invoke();
     }
 

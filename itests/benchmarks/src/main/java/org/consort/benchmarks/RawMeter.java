@@ -5,9 +5,9 @@ import org.HdrHistogram.Histogram;
 /** Counts what one thread sees between two moments. */
 final class RawMeter {
 
-    private static final long LONGEST_NANOS = 10_000_000_000L;
+    private static final long MAX_NANOS = 10_000_000_000L;
 
-    private final Histogram latency = new Histogram(LONGEST_NANOS, 3);
+    private final Histogram latency = new Histogram(MAX_NANOS, 3);
     private final long from;
     private final long until;
     private long bytes;
@@ -25,7 +25,7 @@ final class RawMeter {
     void trip(long sentNanos) {
         long now = System.nanoTime();
         if (sentNanos >= from && now < until) {
-            latency.recordValue(Math.min(now - sentNanos, LONGEST_NANOS));
+            latency.recordValue(Math.min(now - sentNanos, MAX_NANOS));
         }
     }
 

@@ -54,10 +54,10 @@ final class RawRun {
             both.get(1).await("READY", TO_START);
             List<ProcessHandle> processes = both.stream().map(ChildJvm::handle).toList();
             long from = System.nanoTime() + warm;
-            both.get(1).tell("GO " + from);
-            Await.moment(from);
+            both.get(1).send("GO " + from);
+            Await.sleepUntil(from);
             CpuLoad before = CpuLoad.now(processes);
-            Await.moment(from + measured);
+            Await.sleepUntil(from + measured);
             CpuLoad after = CpuLoad.now(processes);
             return head().addAll(ResultLine.parse(both.get(1).await("RESULT", TO_START)))
                     .addAll(after.since(before, measured));

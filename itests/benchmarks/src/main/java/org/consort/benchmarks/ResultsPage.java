@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.consort.benchmarks.BarChart.Bar;
 import org.consort.benchmarks.BarChart.Panel;
-import org.consort.benchmarks.BarChart.Whose;
+import org.consort.benchmarks.BarChart.Category;
 
 /** Writes results for people: {@code performance.md}, its picture and the lines themselves, from a batch. */
 final class ResultsPage {
@@ -129,13 +129,13 @@ final class ResultsPage {
         }
 
         /** What a name says beside the product's. */
-        String told(ResultLine run) {
+        String labelSuffix(ResultLine run) {
             return switch (this) {
                 case PLAIN, DURABLE -> "";
-                case PACED -> ", " + BarChart.shown(run.number("rate")) + "/s";
+                case PACED -> ", " + BarChart.format(run.number("rate")) + "/s";
                 case SCALED -> ", " + run.text("n") + " members";
                 case SILENCE ->
-                    (run.text("n").equals(MEMBERS) ? "" : SCALED.told(run))
+                    (run.text("n").equals(MEMBERS) ? "" : SCALED.labelSuffix(run))
                             + (run.has("victim") ? ", " + run.text("victim") : "")
                             + (run.has("drop") ? ", drop " + run.text("drop") : "");
             };
@@ -220,10 +220,10 @@ final class ResultsPage {
         Bar consort = bar(ours.get(), topic);
         Bar jgroups = bar(theirs.get(), topic);
         return HEADLINE.formatted(
-                BarChart.shown(consort.median() / jgroups.median()),
+                BarChart.format(consort.median() / jgroups.median()),
                 jgroups.label(),
-                BarChart.shown(consort.median()),
-                BarChart.shown(jgroups.median()),
+                BarChart.format(consort.median()),
+                BarChart.format(jgroups.median()),
                 warmUpSeconds(ours.get()),
                 warmUpSeconds(theirs.get()));
     }
@@ -271,12 +271,12 @@ final class ResultsPage {
             text.append("| %s | %s | %s … %s | %s | %s | %s | %s | %s |%n"
                     .formatted(
                             bar.label(),
-                            BarChart.shown(bar.median()),
-                            BarChart.shown(bar.least()),
-                            BarChart.shown(bar.most()),
-                            middle(run, "cpu_us_op"),
-                            middle(run, "alloc_b_op"),
-                            middle(run, "stopped_max_ms"),
+                            BarChart.format(bar.median()),
+                            BarChart.format(bar.min()),
+                            BarChart.format(bar.max()),
+                            median(run, "cpu_us_op"),
+                            median(run, "alloc_b_op"),
+                            median(run, "stopped_max_ms"),
                             run.text("runs"),
                             options(run)));
         }
@@ -286,14 +286,14 @@ final class ResultsPage {
         text.append("\n## ").append(topic.title()).append(SILENCE_TABLE);
         for (ResultLine run : runs) {
             Bar bar = bar(run, topic);
-            String back = run.has("back_ms") ? BarChart.shown(Double.parseDouble(middle(run, "back_ms"))) : "";
+            String back = run.has("back_ms") ? BarChart.format(Double.parseDouble(median(run, "back_ms"))) : "";
             String never = run.has("never_back") ? " (not back in " + run.text("never_back") + " runs)" : "";
             text.append("| %s | %s | %s … %s | %s | %s | %s | %s |%n"
                     .formatted(
                             bar.label(),
-                            BarChart.shown(bar.median()),
-                            BarChart.shown(bar.least()),
-                            BarChart.shown(bar.most()),
+                            BarChart.format(bar.median()),
+                            BarChart.format(bar.min()),
+                            BarChart.format(bar.max()),
                             (back + never).strip(),
                             Math.round(Double.parseDouble(run.text("lost").replaceAll(".*\\.\\.|]", ""))),
                             run.text("runs"),
@@ -301,7 +301,7 @@ final class ResultsPage {
         }
     }
 
-    private static String middle(ResultLine run, String key) {
+    private static String median(ResultLine run, String key) {
         return run.text(key).replaceAll("\\[.*", "");
     }
 
@@ -310,8 +310,8 @@ final class ResultsPage {
         String peer = run.text("peer");
         String name = run.has("protocol") ? "Consort, " + run.text("protocol") : NAMES.getOrDefault(peer, peer);
         return new Bar(
-                name + variant(run) + topic.kind().told(run) + (isInHost(run) ? ", in the host" : ""),
-                peer.startsWith("consort") ? Whose.OURS : LIMITS.contains(peer) ? Whose.LIMIT : Whose.OTHERS,
+                name + variant(run) + topic.kind().labelSuffix(run) + (isInHost(run) ? ", in the host" : ""),
+                peer.startsWith("consort") ? Category.OURS : LIMITS.contains(peer) ? Category.LIMIT : Category.OTHERS,
                 Double.parseDouble(values[1]),
                 Double.parseDouble(values[0]),
                 Double.parseDouble(values[2]));
@@ -328,11 +328,11 @@ final class ResultsPage {
         String over = run.has("transport") ? " over " + run.text("transport") : "";
         String sender = run.text("sender").equals("leader") ? ", from the leader" : "";
         String secured = run.has("security") ? ", " + run.text("security") : "";
-        return over + secured + sender + (isAhead(run) ? ", " + run.text("window") + " outstanding" : "");
+        return over + secured + sender + (isPipelined(run) ? ", " + run.text("window") + " outstanding" : "");
     }
 
     /** Whether threads write on without waiting for each write. */
-    private static boolean isAhead(ResultLine run) {
+    private static boolean isPipelined(ResultLine run) {
         return run.text("work").equals("put") && run.number("window") > 1;
     }
 
@@ -341,17 +341,17 @@ final class ResultsPage {
         boolean hasPublicApi = runs.stream().anyMatch(run -> run.text("peer").equals("consort-api"));
         List<Bar> bars = runs.stream()
                 .filter(run -> !(hasPublicApi && isInHost(run)))
-                .filter(run -> !isAhead(run))
+                .filter(run -> !isPipelined(run))
                 .filter(run ->
-                        topic.kind() != Kind.SILENCE || topic.kind().told(run).isEmpty())
+                        topic.kind() != Kind.SILENCE || topic.kind().labelSuffix(run).isEmpty())
                 .map(run -> bar(run, topic))
                 .toList();
         boolean isMoreBetter = topic.measured().equals("msgs_s");
         Comparator<Bar> better = Comparator.comparingDouble(bar -> isMoreBetter ? bar.median() : -bar.median());
         Optional<Bar> ours =
-                bars.stream().filter(bar -> bar.whose() == Whose.OURS).max(better);
+                bars.stream().filter(bar -> bar.category() == Category.OURS).max(better);
         Optional<Bar> others =
-                bars.stream().filter(bar -> bar.whose() == Whose.OTHERS).max(better);
+                bars.stream().filter(bar -> bar.category() == Category.OTHERS).max(better);
         if (topic.kind() == Kind.PACED || topic.kind() == Kind.SCALED || ours.isEmpty() || others.isEmpty()) {
             return "";
         }
@@ -359,11 +359,11 @@ final class ResultsPage {
         return "| %s | %s (%s) | %s (%s) | **%s** |%n"
                 .formatted(
                         topic.title(),
-                        BarChart.shown(ours.get().median()),
+                        BarChart.format(ours.get().median()),
                         ours.get().label(),
-                        BarChart.shown(others.get().median()),
+                        BarChart.format(others.get().median()),
                         others.get().label(),
-                        BarChart.shown(isMoreBetter ? times : 1 / times));
+                        BarChart.format(isMoreBetter ? times : 1 / times));
     }
 
     private static String options(ResultLine run) {

@@ -58,7 +58,7 @@ final class RetryingClient {
                 write(RETRY, Duration.ofDays(1));
                 longestNanos.accumulateAndGet(System.nanoTime() - beganNanos, Math::max);
                 waitingSinceNanos = IDLE;
-                Await.moment(beganNanos + BETWEEN_WRITES_NANOS);
+                Await.sleepUntil(beganNanos + BETWEEN_WRITES_NANOS);
             }
         });
     }
@@ -107,7 +107,7 @@ final class RetryingClient {
             acknowledged.add(key);
             done.set(true);
         } catch (Exception refused) {
-            Await.moment(System.nanoTime() + AFTER_FAILURE_NANOS);
+            Await.sleepUntil(System.nanoTime() + AFTER_FAILURE_NANOS);
         }
         answers.release();
     }

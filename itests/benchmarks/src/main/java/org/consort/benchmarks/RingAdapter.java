@@ -31,7 +31,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class RingAdapter implements ProductAdapter {
 
-    private static final Duration TO_GATHER = Duration.ofSeconds(30);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(30);
     private static final int READ = 1 << 18;
     private static final String HOST = "127.0.0.1";
 
@@ -48,7 +48,7 @@ final class RingAdapter implements ProductAdapter {
         CountDownLatch accepted = new CountDownLatch(1);
         listen(accepted, late);
         CompletableFuture<Channel> next = new CompletableFuture<>();
-        Await.until(TO_GATHER, "the next member", () -> connect(next));
+        Await.until(STARTUP_TIMEOUT, "the next member", () -> connect(next));
         forwarder = new RingForwarder(location.index(), sink, next.join());
         late.complete(forwarder);
         accepted.await();
@@ -89,7 +89,7 @@ final class RingAdapter implements ProductAdapter {
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
-                        channel.pipeline().addLast(new Inlet(accepted, late));
+                        channel.pipeline().addLast(new InboundHandler(accepted, late));
                     }
                 })
                 .bind(HOST, location.port(0))
@@ -126,12 +126,12 @@ final class RingAdapter implements ProductAdapter {
     }
 
     /** Reads from the member before this one. Nothing comes in until all connections are up, and then the forwarder is ready, too. */
-    private static final class Inlet extends ChannelInboundHandlerAdapter {
+    private static final class InboundHandler extends ChannelInboundHandlerAdapter {
 
         private final CountDownLatch accepted;
         private final CompletableFuture<RingForwarder> forwarder;
 
-        Inlet(CountDownLatch accepted, CompletableFuture<RingForwarder> forwarder) {
+        InboundHandler(CountDownLatch accepted, CompletableFuture<RingForwarder> forwarder) {
             this.accepted = accepted;
             this.forwarder = forwarder;
         }

@@ -27,7 +27,7 @@ final class RingForwarder {
     }
 
     void send(byte[] message) {
-        room(LENGTH + ORIGIN + message.length)
+        ensureWritable(LENGTH + ORIGIN + message.length)
                 .writeInt(ORIGIN + message.length)
                 .writeInt(self)
                 .writeBytes(message);
@@ -63,7 +63,7 @@ final class RingForwarder {
     private void frame(ByteBuf in, int length) {
         int origin = in.getInt(in.readerIndex());
         if (origin != self) {
-            room(LENGTH + length).writeInt(length).writeBytes(in, in.readerIndex(), length);
+            ensureWritable(LENGTH + length).writeInt(length).writeBytes(in, in.readerIndex(), length);
         }
         in.skipBytes(ORIGIN);
         int body = length - ORIGIN;
@@ -74,7 +74,7 @@ final class RingForwarder {
         sink.deliver(buffer, 0, body);
     }
 
-    private ByteBuf room(int bytes) {
+    private ByteBuf ensureWritable(int bytes) {
         ByteBuf open = out;
         if (open != null && open.writableBytes() < bytes) {
             flush();

@@ -37,7 +37,7 @@ record RunPlan(Product product, Work work, int size, int members, Options option
     static final int WARM_MILLIS = 5000;
 
     private static final int FAIL_WINDOW = 1 << 16;
-    private static final int MOST_MEMBERS = 16;
+    private static final int MAX_MEMBERS = 16;
     private static final int LARGEST = 1 << 20;
 
     /**
@@ -57,7 +57,7 @@ record RunPlan(Product product, Work work, int size, int members, Options option
         }
         int size = number(words.get(2), MessageHeader.HEADER, LARGEST);
         boolean counted = words.size() > 3 && words.get(3).indexOf('=') < 0;
-        int members = counted ? number(words.get(3), work == Work.FAIL || work.isSilence() ? 3 : 1, MOST_MEMBERS) : 3;
+        int members = counted ? number(words.get(3), work == Work.FAIL || work.isSilence() ? 3 : 1, MAX_MEMBERS) : 3;
         Options options = Options.of(words.subList(counted ? 4 : 3, words.size()));
         for (String key : options.words().keySet()) {
             if (!OPTIONS.contains(key) && !product.knows(key)) {
@@ -68,10 +68,10 @@ record RunPlan(Product product, Work work, int size, int members, Options option
     }
 
     /** The same as words again. */
-    List<String> asWords() {
+    List<String> toArguments() {
         List<String> words =
                 new ArrayList<>(List.of(product.word(), work.word(), String.valueOf(size), String.valueOf(members)));
-        words.addAll(options.asWords());
+        words.addAll(options.toArguments());
         return words;
     }
 
@@ -90,10 +90,10 @@ record RunPlan(Product product, Work work, int size, int members, Options option
 
     int window() {
         boolean isOne = work == Work.LAT || work == Work.LOCK;
-        return isOne ? 1 : Math.toIntExact(options.number("window", usualWindow()));
+        return isOne ? 1 : Math.toIntExact(options.number("window", defaultWindow()));
     }
 
-    private int usualWindow() {
+    private int defaultWindow() {
         if (work == Work.FAIL) {
             // What a product loses with the leader never leaves the window, and must not stop the sender.
             return FAIL_WINDOW;
@@ -110,7 +110,7 @@ record RunPlan(Product product, Work work, int size, int members, Options option
      * For how long members send as fast as the window allows, so that their JVMs get warm, before they keep to the rate. With
      * {@code fail} they keep to it from the beginning: no product is to be killed while it still has to clear up.
      */
-    long rushedNanos() {
+    long unthrottledNanos() {
         if (ratePerMember() == 0) {
             return Long.MAX_VALUE / 2;
         }

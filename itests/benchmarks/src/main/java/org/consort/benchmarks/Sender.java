@@ -6,7 +6,7 @@ import java.util.concurrent.locks.LockSupport;
 /** Sends one member's messages: as fast as its window lets it, or at a fixed rate. */
 final class Sender {
 
-    private static final long AFTER_REFUSAL_NANOS = 1_000_000;
+    private static final long RETRY_NANOS = 1_000_000;
 
     private final ProductAdapter adapter;
     private final SendWindow window;
@@ -49,7 +49,7 @@ final class Sender {
     }
 
     private void run(long startNanos, long pacedFromNanos, double perSecond) {
-        Await.moment(startNanos);
+        Await.sleepUntil(startNanos);
         long sequence = 0;
         while (running && System.nanoTime() < pacedFromNanos) {
             if (window.hasRoom()) {
@@ -60,7 +60,7 @@ final class Sender {
             // Its time counts from here on, however late it is sent: what a slow moment delays is not to be hidden by
             // it.
             long due = pacedFromNanos + (long) (paced * (1e9 / perSecond));
-            Await.moment(due);
+            Await.sleepUntil(due);
             while (running && !window.hasRoom()) {
                 Thread.onSpinWait();
             }
@@ -82,7 +82,7 @@ final class Sender {
                 if (refused.getAndIncrement() == 0) {
                     System.err.println("submission refused: " + e);
                 }
-                LockSupport.parkNanos(AFTER_REFUSAL_NANOS);
+                LockSupport.parkNanos(RETRY_NANOS);
             }
         }
         window.sent(sequence);

@@ -45,7 +45,7 @@ final class SilenceWork {
             }
         }
         members.ask("GO");
-        Await.moment(System.nanoTime() + plan.warmNanos());
+        Await.sleepUntil(System.nanoTime() + plan.warmNanos());
         long beganNanos = System.nanoTime();
         CpuLoad before = CpuLoad.now(members.processes());
         do {
@@ -68,7 +68,7 @@ final class SilenceWork {
         int victim = victim();
         members.ask("WAIT");
         long healedNanos = silence(victim, Duration.ofMillis(options.number("time", 3000)));
-        members.tell(victim, "SERVE " + options.number("limit", 24_000));
+        members.send(victim, "SERVE " + options.number("limit", 24_000));
         String served = members.await(victim, "SERVE", LONG_ANSWER);
         if (served.equals("never")) {
             absent = victim;
@@ -76,7 +76,7 @@ final class SilenceWork {
             returns.add((Long.parseLong(served) - healedNanos) / 1e6);
         }
         // The victim's return may still hold the others up.
-        Await.moment(System.nanoTime() + options.number("rest", 1500) * 1_000_000);
+        Await.sleepUntil(System.nanoTime() + options.number("rest", 1500) * 1_000_000);
         List<Double> longest = new ArrayList<>();
         members.ask("WAIT").forEach(nanos -> longest.add(Long.parseLong(nanos) / 1e6));
         victimWaits.add(longest.remove(victim));
@@ -90,7 +90,7 @@ final class SilenceWork {
             return System.nanoTime();
         }
         members.network().cut(victim, options.text("drop", "both"));
-        Await.moment(System.nanoTime() + time.toNanos());
+        Await.sleepUntil(System.nanoTime() + time.toNanos());
         return members.network().heal();
     }
 
@@ -107,7 +107,7 @@ final class SilenceWork {
             if (found >= 0 && found == answers.lastIndexOf("true")) {
                 return wanted.equals("follower") ? (found + 1) % members.size() : found;
             }
-            Await.moment(System.nanoTime() + POLL_NANOS);
+            Await.sleepUntil(System.nanoTime() + POLL_NANOS);
         } while (System.nanoTime() < endNanos);
         throw new IOException("the members do not agree which one is the " + wanted);
     }
@@ -128,7 +128,7 @@ final class SilenceWork {
             if ((line.count("lost") == 0 && line.text("order").equals("same")) || System.nanoTime() > endNanos) {
                 return line;
             }
-            Await.moment(System.nanoTime() + POLL_NANOS);
+            Await.sleepUntil(System.nanoTime() + POLL_NANOS);
         }
     }
 
@@ -143,20 +143,20 @@ final class SilenceWork {
     }
 
     private String ask(int member, String order) throws IOException, InterruptedException {
-        members.tell(member, order);
+        members.send(member, order);
         return members.await(member, order, LONG_ANSWER);
     }
 
     private static String median(List<Double> millis) {
         List<Double> sorted = millis.stream().sorted().toList();
-        return shown((sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2);
+        return format((sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2);
     }
 
     private static String each(List<Double> millis) {
-        return millis.stream().map(SilenceWork::shown).collect(Collectors.joining(","));
+        return millis.stream().map(SilenceWork::format).collect(Collectors.joining(","));
     }
 
-    private static String shown(double millis) {
+    private static String format(double millis) {
         return String.format(Locale.ROOT, "%.0f", millis);
     }
 }

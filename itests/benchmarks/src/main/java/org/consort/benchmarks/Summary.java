@@ -86,7 +86,7 @@ final class Summary {
         }
     }
 
-    private static String shown(double value) {
+    private static String format(double value) {
         return String.format(Locale.ROOT, value >= 1000 ? "%.0f" : value >= 10 ? "%.1f" : "%.2f", value);
     }
 
@@ -114,8 +114,8 @@ final class Summary {
             ResultLine line = new ResultLine().add("runs", runs);
             values.forEach((key, all) -> {
                 List<Double> sorted = all.stream().sorted().toList();
-                String middle = shown((sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2);
-                String range = shown(sorted.get(0)) + ".." + shown(sorted.get(sorted.size() - 1));
+                String middle = format((sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2);
+                String range = format(sorted.get(0)) + ".." + format(sorted.get(sorted.size() - 1));
                 line.add(key, middle + "[" + range + "]");
             });
             if (stayedAway > 0) {

@@ -18,7 +18,7 @@ final class ZooKeeperAdapter implements ProductAdapter {
 
     static final Set<String> OPTIONS = Set.of("sync");
 
-    private static final Duration TO_GATHER = Duration.ofSeconds(60);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
     private static final int CLIENTS = 0;
     private static final int SERVERS = 1;
     private static final int ELECTIONS = 2;
@@ -34,8 +34,8 @@ final class ZooKeeperAdapter implements ProductAdapter {
         Thread thread = new Thread(() -> server.serve(config), "zookeeper");
         thread.setDaemon(true);
         thread.start();
-        client = new ZooKeeper("127.0.0.1:" + location.port(CLIENTS), (int) TO_GATHER.toMillis(), event -> {});
-        Await.until(TO_GATHER, "a server with a leader", () -> client.getState() == States.CONNECTED);
+        client = new ZooKeeper("127.0.0.1:" + location.port(CLIENTS), (int) STARTUP_TIMEOUT.toMillis(), event -> {});
+        Await.until(STARTUP_TIMEOUT, "a server with a leader", () -> client.getState() == States.CONNECTED);
     }
 
     private static Properties properties(MemberLocation location) throws IOException {

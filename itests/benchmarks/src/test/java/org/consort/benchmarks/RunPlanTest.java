@@ -13,7 +13,7 @@ class RunPlanTest {
     void a_plan_survives_its_way_to_a_member() {
         RunPlan plan = RunPlan.of(List.of("consort", "one", "1024", "5", "window=7", "ring.resilience=2"));
 
-        assertEquals(plan, RunPlan.of(plan.asWords()));
+        assertEquals(plan, RunPlan.of(plan.toArguments()));
     }
 
     @Test

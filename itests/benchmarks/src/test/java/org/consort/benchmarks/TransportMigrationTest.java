@@ -38,10 +38,10 @@ class TransportMigrationTest {
     private static final int OUTSTANDING = 64;
 
     private final List<Node> nodes = new ArrayList<>();
-    private final List<Heard> heard = new ArrayList<>();
+    private final List<RecordingListener> heard = new ArrayList<>();
 
     /** What one member delivered, as MEMBER:NUMBER, and the longest it waited for something. */
-    private static final class Heard implements GroupListener {
+    private static final class RecordingListener implements GroupListener {
         final List<String> texts = Collections.synchronizedList(new ArrayList<>());
         final List<Long> gapNanos = Collections.synchronizedList(new ArrayList<>());
         private long last = System.nanoTime();
@@ -66,7 +66,7 @@ class TransportMigrationTest {
                 .with("fast", "bind", "127.0.0.2"));
         nodes.add(node);
         Group group = node.join(GroupSettings.named("moving").seeds(seeds).with("found", "always"));
-        Heard listener = new Heard();
+        RecordingListener listener = new RecordingListener();
         heard.add(listener);
         group.listen(listener);
         return group;
@@ -108,7 +108,7 @@ class TransportMigrationTest {
         List<Thread> talkers = new ArrayList<>();
         List<Integer> said = Collections.synchronizedList(new ArrayList<>());
         for (Group group : groups) {
-            Thread talker = new Thread(() -> said.add(talk(group, over)));
+            Thread talker = new Thread(() -> said.add(submitLoad(group, over)));
             talkers.add(talker);
             talker.start();
         }
@@ -131,7 +131,7 @@ class TransportMigrationTest {
         List<String> log = List.copyOf(heard.get(0).texts);
         assertEquals(all, log.size());
         assertEquals(all, log.stream().distinct().count());
-        for (Heard other : heard) {
+        for (RecordingListener other : heard) {
             assertEquals(log, List.copyOf(other.texts));
         }
         for (Group group : groups) {
@@ -156,7 +156,7 @@ class TransportMigrationTest {
     }
 
     /** Submits with some in flight at any time, and gives how many were acknowledged: all have to be. */
-    private static int talk(Group group, AtomicBoolean over) {
+    private static int submitLoad(Group group, AtomicBoolean over) {
         ArrayDeque<CompletableFuture<Outcome<Receipt>>> open = new ArrayDeque<>();
         int number = 0;
         while (!over.get() || !open.isEmpty()) {

@@ -67,7 +67,7 @@ final class InProcessLink {
         expectsPeer = true;
         isRefusalReported = false;
         other.post(handler -> handler.inboundUp(from.id()));
-        tellSender(handler -> {
+        notifySender(handler -> {
             isAnnounced = true;
             handler.linkUp(peer);
         });
@@ -76,15 +76,15 @@ final class InProcessLink {
     private void refuse(ConnectFailure failure, Optional<MemberId> other) {
         if (failure == ConnectFailure.NOBODY && expectsPeer) {
             expectsPeer = false;
-            tellSender(handler -> handler.crashed(peer, CrashEvidence.PORT_CLOSED));
+            notifySender(handler -> handler.crashed(peer, CrashEvidence.PORT_CLOSED));
         } else if (!isReplacementReported
                 && other.filter(id -> id.succeeds(peer)).isPresent()) {
             isReplacementReported = true;
-            tellSender(handler -> handler.crashed(peer, CrashEvidence.NEW_INCARNATION));
+            notifySender(handler -> handler.crashed(peer, CrashEvidence.NEW_INCARNATION));
         }
         if (!isRefusalReported) {
             isRefusalReported = true;
-            tellSender(handler -> handler.refused(address, failure, "dialling " + peer));
+            notifySender(handler -> handler.refused(address, failure, "dialling " + peer));
         }
     }
 
@@ -96,7 +96,7 @@ final class InProcessLink {
         to = null;
         isAnnounced = false;
         other.post(handler -> handler.inboundDown(from.id(), why));
-        tellSender(handler -> {
+        notifySender(handler -> {
             isAnnounced = false;
             handler.linkDown(peer, why);
         });
@@ -140,11 +140,11 @@ final class InProcessLink {
         queuedBytes -= length;
         if (isFull && queuedBytes <= QUEUE_LIMIT_BYTES / 2) {
             isFull = false;
-            tellSender(handler -> handler.writable(peer));
+            notifySender(handler -> handler.writable(peer));
         }
     }
 
-    private void tellSender(Consumer<ChannelHandler> event) {
+    private void notifySender(Consumer<ChannelHandler> event) {
         from.post(handler -> {
             if (!isClosed) {
                 event.accept(handler);

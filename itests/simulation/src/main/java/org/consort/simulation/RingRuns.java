@@ -33,9 +33,9 @@ public enum RingRuns implements Runs {
     /** Whole nodes that compare their states by votes, and send messages that are cut into fragments. */
     CONSISTENCY(Levels.CONSISTENCY, RingRuns::schedule),
     /** The same, and their stack is changed while all else goes wrong. */
-    STACKS(Levels.CONSISTENCY, RingRuns::restacked),
+    STACKS(Levels.CONSISTENCY, RingRuns::withStackChanges),
     /** The same with two transports, between which the group moves back and forth. */
-    TRANSPORTS(Levels.TRANSPORTS, seed -> TransportMigrationSchedules.in(restacked(seed))),
+    TRANSPORTS(Levels.TRANSPORTS, seed -> TransportMigrationSchedules.in(withStackChanges(seed))),
     /** The same nodes, whose modules are updated in place while all else goes wrong. */
     REPLACED(Levels.CONSISTENCY, RingRuns::replaced),
     /** Whole nodes whose machines lose power, while one of them may be cut off. */
@@ -47,11 +47,11 @@ public enum RingRuns implements Runs {
     /** Ring machines that are asked for reads. */
     READS(Levels.BARE, seed -> Runs.reading(schedule(seed))),
     /** Whole nodes that read, while their stack is changed and all else goes wrong. */
-    READERS(Levels.CONSISTENCY, seed -> Runs.reading(restacked(seed))),
+    READERS(Levels.CONSISTENCY, seed -> Runs.reading(withStackChanges(seed))),
     /** Ring machines that bypass silent members long before they suspect them. */
-    BYPASS(Levels.BARE_PATIENT, BypassSchedules::of),
+    BYPASS(Levels.BARE_LONG_TIMEOUT, BypassSchedules::of),
     /** The same with whole nodes that vote, and whose stack is changed. */
-    BYPASS_WORLD(Levels.PATIENT, seed -> restacked(BypassSchedules.of(seed)));
+    BYPASS_WORLD(Levels.LONG_TIMEOUT, seed -> withStackChanges(BypassSchedules.of(seed)));
 
     private static final int LARGE_BYTES = 200_000;
     private static final int LARGE_GAP_FACTOR = 4;
@@ -63,9 +63,9 @@ public enum RingRuns implements Runs {
     private static final class Levels {
         static final ProtocolFactory RING = new RingFactory();
         static final SimulationLevel BARE = new SimulationLevel.Bare(new TestedProtocol(RING));
-        static final SimulationLevel BARE_PATIENT =
+        static final SimulationLevel BARE_LONG_TIMEOUT =
                 new SimulationLevel.Bare(new TestedProtocol(RING, Levels::mayBlock, 2_500));
-        static final SimulationLevel PATIENT =
+        static final SimulationLevel LONG_TIMEOUT =
                 new SimulationLevel.Whole(plan(new ConsistencyChecker.Factory(), new ControlFactory())
                         .with(Map.of("suspicion.timeout.ms", "900", "heartbeat.ms", "100")));
         static final SimulationLevel WHOLE = whole(new ControlFactory());
@@ -144,11 +144,11 @@ public enum RingRuns implements Runs {
         return settings;
     }
 
-    private static Schedule restacked(long seed) {
-        return restacked(schedule(seed));
+    private static Schedule withStackChanges(long seed) {
+        return withStackChanges(schedule(seed));
     }
 
-    private static Schedule restacked(Schedule schedule) {
+    private static Schedule withStackChanges(Schedule schedule) {
         SeededRandom random = new SeededRandom(schedule.seed() + 2);
         List<Schedule.Timed> changes = new ArrayList<>();
         for (long left = random.between(1, 5); left > 0; left--) {

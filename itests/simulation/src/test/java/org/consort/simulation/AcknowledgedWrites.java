@@ -52,7 +52,7 @@ final class AcknowledgedWrites {
     }
 
     /** Records the outcome of a release, and of an operation behind it that read and wrote this. */
-    void told(Release release, Outcome<?> reply, Map<String, Long> read, Map<String, Long> written) {
+    void recordOutcome(Release release, Outcome<?> reply, Map<String, Long> read, Map<String, Long> written) {
         release.returned = Optional.of(reply instanceof Outcome.NotExecuted || reply instanceof Outcome.Rejected);
         absorb();
         boolean isEntry = !release.cells.isEmpty() || !read.isEmpty();

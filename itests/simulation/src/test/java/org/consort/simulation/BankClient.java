@@ -65,7 +65,7 @@ final class BankClient {
         }
         switch (random.below(9)) {
             case 0 -> transfer(database);
-            case 1 -> think(database);
+            case 1 -> transferInteractively(database);
             case 2 -> count(database);
             case 3 -> write(database);
             case 4 -> exchange(database);
@@ -86,7 +86,7 @@ final class BankClient {
             }
             long called = bank.now();
             var unusedToo = Outcome.of(database.submit(all.build()))
-                    .thenAccept(done -> told(new Asked("opens", called, List.of(), writes), done));
+                    .thenAccept(done -> recordOutcome(new Request("opens", called, List.of(), writes), done));
         });
     }
 
@@ -120,7 +120,7 @@ final class BankClient {
     }
 
     /** The same by a transaction that reads first. */
-    private void think(Database database) {
+    private void transferInteractively(Database database) {
         Key from = account(random.below(ACCOUNTS));
         Key to = account(random.below(ACCOUNTS));
         if (from.equals(to)) {
@@ -142,7 +142,7 @@ final class BankClient {
                     put(session, to, b.get().number() + 1, writes);
                     return "";
                 }))
-                .thenAccept(reply -> told(new Asked("thinks", called, reads, writes), reply));
+                .thenAccept(reply -> recordOutcome(new Request("thinks", called, reads, writes), reply));
     }
 
     private static void put(
@@ -163,7 +163,7 @@ final class BankClient {
                             return "";
                         }))
                 .thenAccept(reply ->
-                        told(new Asked("locks and writes", called, reads, Map.of(key.toString(), value)), reply));
+                        recordOutcome(new Request("locks and writes", called, reads, Map.of(key.toString(), value)), reply));
     }
 
     private void count(Database database) {
@@ -194,7 +194,7 @@ final class BankClient {
         long called = bank.now();
         var unused = Outcome.of(database.put(TABLE, key, value.getBytes(StandardCharsets.UTF_8)))
                 .thenAccept(reply ->
-                        told(new Asked("writes", called, List.of(), Map.of(key.toString(), value)), reply));
+                        recordOutcome(new Request("writes", called, List.of(), Map.of(key.toString(), value)), reply));
     }
 
     private void exchange(Database database) {
@@ -204,8 +204,8 @@ final class BankClient {
         long called = bank.now();
         var unused = Outcome.of(database.putIfRevision(
                         TABLE, key, before.map(Row::revision).orElse(0L), value.getBytes(StandardCharsets.UTF_8)))
-                .thenAccept(reply -> told(
-                        new Asked("exchanges", called, List.of(access(key, before)), Map.of(key.toString(), value)),
+                .thenAccept(reply -> recordOutcome(
+                        new Request("exchanges", called, List.of(access(key, before)), Map.of(key.toString(), value)),
                         reply));
     }
 
@@ -261,14 +261,14 @@ final class BankClient {
             if (reply instanceof Outcome.Done<CommitResult> done) {
                 bank.locks.wrote(vault, grant.token().index(), revision(done));
             }
-            told(new Asked("uses its lock", called, List.of(), Map.of(vault, value)), reply);
+            recordOutcome(new Request("uses its lock", called, List.of(), Map.of(vault, value)), reply);
         });
     }
 
     /** What was asked for. */
-    private record Asked(String what, long called, List<Access> reads, Map<String, String> writes) {}
+    private record Request(String what, long called, List<Access> reads, Map<String, String> writes) {}
 
-    private void told(Asked asked, Outcome<?> reply) {
+    private void recordOutcome(Request asked, Outcome<?> reply) {
         if (reply instanceof Outcome.Done<?> done) {
             note(new Operation(
                     name + " " + asked.what(),

@@ -33,19 +33,19 @@ enum BankFlaw {
     private static final int GRANT_FLAG_AT = 1 + Long.BYTES;
 
     /** The entry as the flawed machine takes it. */
-    Entry bend(Entry entry) {
+    Entry inject(Entry entry) {
         ByteBuffer bytes = entry.payload();
         int kind = bytes.hasRemaining() ? bytes.get(bytes.position()) : 0;
         if (this == TAKES_STALE_TOKENS && kind == TRANSACTION && bytes.get(bytes.position() + GRANT_FLAG_AT) == 1) {
             // Removes the grant, and clears the flag that announces it.
             ByteBuffer bent = without(bytes, GRANT_FLAG_AT + 1, GRANT_BYTES);
-            return new Bent(entry, bent.put(GRANT_FLAG_AT, (byte) 0));
+            return new FlawedEntry(entry, bent.put(GRANT_FLAG_AT, (byte) 0));
         }
         if (this == IGNORES_CONDITIONS && kind == PUT_IF) {
             int name = 2 + bytes.get(bytes.position() + 1);
             int key = (bytes.get(bytes.position() + name) & 0xff) + 2;
             ByteBuffer bent = without(bytes, name + key, Long.BYTES);
-            return new Bent(entry, bent.put(0, PUT_ONE));
+            return new FlawedEntry(entry, bent.put(0, PUT_ONE));
         }
         return entry;
     }
@@ -59,11 +59,11 @@ enum BankFlaw {
     }
 
     /** The context as the flawed machine uses it. */
-    StateMachineContext bend(StateMachineContext context) {
-        return this == READS_WHAT_IT_HAS ? new Hasty(context) : context;
+    StateMachineContext inject(StateMachineContext context) {
+        return this == READS_WHAT_IT_HAS ? new StaleReadContext(context) : context;
     }
 
-    private record Bent(Entry entry, ByteBuffer bytes) implements Entry {
+    private record FlawedEntry(Entry entry, ByteBuffer bytes) implements Entry {
         @Override
         public long index() {
             return entry.index();
@@ -110,7 +110,7 @@ enum BankFlaw {
         }
     }
 
-    private record Hasty(StateMachineContext context) implements StateMachineContext {
+    private record StaleReadContext(StateMachineContext context) implements StateMachineContext {
         @Override
         public Group group() {
             return context.group();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class BankTest {
 
     private static final int MEMBERS = 4;
-    private static final int MOST_SEEDS = 60;
+    private static final int MAX_SEEDS = 60;
     private static final long MILLIS = 1_600;
     private static final long READ_WHILE_REPLACED = 1838565492179973L;
 
@@ -88,7 +88,7 @@ class BankTest {
     }
 
     private static void caught(BankFlaw flaw, String property) {
-        for (long seed = 1; seed <= MOST_SEEDS; seed++) {
+        for (long seed = 1; seed <= MAX_SEEDS; seed++) {
             BankWorkload bank = new BankWorkload(seed, flaw);
             run(bank, seed);
             Optional<String> violation = bank.violation();

@@ -81,7 +81,7 @@ final class BankWorkload extends WrappedFactory {
             @Override
             public StateMachine machine(StateMachineContext context) {
                 return new Driven(
-                        model.machine(flaw.bend(context)),
+                        model.machine(flaw.inject(context)),
                         context,
                         () -> {
                             if (flaw == BankFlaw.FORGETS_WATCHES && watch.notifiedRevision() >= 0) {
@@ -142,7 +142,7 @@ final class BankWorkload extends WrappedFactory {
 
         @Override
         public ByteBuffer apply(Entry entry) {
-            return machine.apply(flaw.bend(entry));
+            return machine.apply(flaw.inject(entry));
         }
 
         @Override

@@ -24,17 +24,17 @@ final class ClientDriver implements StateMachine {
      * @param most prompts in one incarnation
      * @param prompt what the client does
      * @param restored called once the machine serves with a state that it adopted
-     * @param bend entries as the machine gets them, the answer is the last one's
+     * @param entryMutator entries as the machine gets them, the answer is the last one's
      */
-    record Manner(long gapNanos, int most, Runnable prompt, Runnable restored, Function<Entry, List<Entry>> bend) {}
+    record Options(long gapNanos, int most, Runnable prompt, Runnable restored, Function<Entry, List<Entry>> entryMutator) {}
 
     private final StateMachine machine;
     private final StateMachineContext context;
-    private final Manner manner;
+    private final Options manner;
     private int prompts;
     private boolean adopted;
 
-    ClientDriver(StateMachine machine, StateMachineContext context, Manner manner) {
+    ClientDriver(StateMachine machine, StateMachineContext context, Options manner) {
         this.machine = machine;
         this.context = context;
         this.manner = manner;
@@ -54,7 +54,7 @@ final class ClientDriver implements StateMachine {
     @Override
     public ByteBuffer apply(Entry entry) {
         ByteBuffer answer = NOTHING;
-        for (Entry bent : manner.bend().apply(entry)) {
+        for (Entry bent : manner.entryMutator().apply(entry)) {
             answer = machine.apply(bent);
         }
         return answer;

@@ -104,7 +104,7 @@ final class ControlWorkload extends WrappedFactory {
             inThisIncarnation = 0;
         }
 
-        boolean isTired() {
+        boolean isExhausted() {
             return inThisIncarnation >= MOST;
         }
 
@@ -216,7 +216,7 @@ final class ControlWorkload extends WrappedFactory {
         public void alarm(long token) {
             if (token != TOKEN) {
                 machine.alarm(token);
-            } else if (!application.isTired()) {
+            } else if (!application.isExhausted()) {
                 application.submit();
                 context.callAfter(GAP_NANOS, TOKEN);
             }

@@ -52,7 +52,7 @@ final class EquilibriumClient {
         try {
             Agreements to = agreements.orElseGet(this::begin);
             propose(to);
-            look(to);
+            observe(to);
         } catch (ConsortException e) {
             // It is not open yet, or the model is being updated: the next call tries again.
             agreements.ifPresent(EquilibriumClient::open);
@@ -67,9 +67,9 @@ final class EquilibriumClient {
                 equilibrium.agreement("mean", new Average(EPSILON)));
         agreements = Optional.of(made);
         open(made);
-        hear(made.seen());
-        hear(made.middle());
-        hear(made.mean());
+        subscribe(made.seen());
+        subscribe(made.middle());
+        subscribe(made.mean());
         return made;
     }
 
@@ -79,7 +79,7 @@ final class EquilibriumClient {
         var unusedAverage = to.mean().open();
     }
 
-    private <T> void hear(Agreement<T> agreement) {
+    private <T> void subscribe(Agreement<T> agreement) {
         var unused = agreement.onSettled(
                 EPSILON,
                 now -> all.settledValuesAgree.heard(
@@ -110,7 +110,7 @@ final class EquilibriumClient {
         }
     }
 
-    private void look(Agreements to) {
+    private void observe(Agreements to) {
         to.seen().status().ifPresent(now -> all.latticeAgreement.learned(name, now.value()));
         to.middle().status().ifPresent(now -> all.approximateAgreement.held(name, now.value()));
     }
@@ -118,13 +118,13 @@ final class EquilibriumClient {
     /** All faults are over: records the last values. */
     void end() {
         agreements.ifPresent(to -> {
-            look(to);
+            observe(to);
             to.middle().status().ifPresent(now -> all.approximateAgreement.ended(name, now.value()));
         });
     }
 
     /** What is missing in the end, or counted wrongly. */
-    Optional<String> wrongInTheEnd() {
+    Optional<String> finalViolation() {
         Optional<String> missing = agreements
                 .flatMap(to -> to.seen().status())
                 .flatMap(now -> all.included.violation(name, now.value()))

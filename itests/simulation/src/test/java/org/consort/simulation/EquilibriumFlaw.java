@@ -36,7 +36,7 @@ enum EquilibriumFlaw {
     private static final String ONE = "b";
 
     /** What a machine receives in place of this. */
-    List<Entry> heard(Entry entry, View view) {
+    List<Entry> onReceive(Entry entry, View view) {
         if (this != LEARNS_FROM_ONE || entry.isLocal() || entry.length() == NUMBER) {
             return List.of(entry);
         }
@@ -54,7 +54,7 @@ enum EquilibriumFlaw {
     }
 
     /** What a member sends in place of this. */
-    private ByteBuffer said(ByteBuffer message) {
+    private ByteBuffer onSend(ByteBuffer message) {
         ByteBuffer bytes = copy(message);
         boolean isNumber = bytes.limit() == NUMBER;
         if (this == KEEPS_NAMES && !isNumber) {
@@ -69,14 +69,14 @@ enum EquilibriumFlaw {
     }
 
     /** The context as the flawed machine uses it. */
-    StateMachineContext bend(StateMachineContext context) {
-        return this != NONE && context.group().self().name().equals(ONE) ? new Bent(this, context) : context;
+    StateMachineContext inject(StateMachineContext context) {
+        return this != NONE && context.group().self().name().equals(ONE) ? new FlawedContext(this, context) : context;
     }
 
-    private record Bent(EquilibriumFlaw flaw, StateMachineContext context) implements StateMachineContext {
+    private record FlawedContext(EquilibriumFlaw flaw, StateMachineContext context) implements StateMachineContext {
         @Override
         public CompletableFuture<Outcome<ByteBuffer>> submit(ByteBuffer payload, Delivery level) {
-            return context.submit(level == Delivery.BEST_EFFORT ? flaw.said(payload) : payload, level);
+            return context.submit(level == Delivery.BEST_EFFORT ? flaw.onSend(payload) : payload, level);
         }
 
         @Override

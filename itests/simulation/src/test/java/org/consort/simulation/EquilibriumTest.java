@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EquilibriumTest {
 
     private static final int MEMBERS = 4;
-    private static final int MOST_SEEDS = 20;
+    private static final int MAX_SEEDS = 20;
     private static final long FAULTS_MILLIS = 1_200;
 
     /** A member that was cut off rejoins after more than two seconds, and proposes for another one; then all need time to settle. */
@@ -98,7 +98,7 @@ class EquilibriumTest {
     })
     @Tag("full")
     void an_agreement_that_is_wrong_is_caught(EquilibriumFlaw flaw, String property) {
-        for (long seed = 1; seed <= MOST_SEEDS; seed++) {
+        for (long seed = 1; seed <= MAX_SEEDS; seed++) {
             EquilibriumWorkload equilibrium = new EquilibriumWorkload(seed, flaw);
             SimResult result = run(equilibrium, schedule(seed, false));
             Optional<String> violation = equilibrium.violation(result.history().alive());

@@ -65,12 +65,12 @@ final class EquilibriumWorkload extends WrappedFactory {
                 .map(v -> "LatticeAgreement: " + v)
                 .or(() -> settledValuesAgree.violation().map(v -> "SettledValuesAgree: " + v));
         // A group that may not continue never settles.
-        return wrong.isPresent() || !left.stream().allMatch(EquilibriumClient::isActive) ? wrong : wrongInTheEnd(left);
+        return wrong.isPresent() || !left.stream().allMatch(EquilibriumClient::isActive) ? wrong : finalViolation(left);
     }
 
-    private Optional<String> wrongInTheEnd(List<EquilibriumClient> left) {
+    private Optional<String> finalViolation(List<EquilibriumClient> left) {
         left.forEach(EquilibriumClient::end);
-        return first(left, EquilibriumClient::wrongInTheEnd)
+        return first(left, EquilibriumClient::finalViolation)
                 .or(() -> latticeAgreement.violation().map(v -> "LatticeAgreement: " + v))
                 .or(() -> approximateAgreement.violation().map(v -> "ApproximateAgreement: " + v))
                 .or(() -> first(left, EquilibriumClient::unsettled).map(v -> "Settling: " + v));
@@ -103,11 +103,11 @@ final class EquilibriumWorkload extends WrappedFactory {
 
             @Override
             public StateMachine machine(StateMachineContext context) {
-                StateMachine machine = model.machine(flaw.bend(context));
+                StateMachine machine = model.machine(flaw.inject(context));
                 return new ClientDriver(
                         new LossyMachine(machine, random.split(), loss, flaw),
                         context,
-                        new ClientDriver.Manner(GAP_NANOS, MOST, client::act, () -> {}, List::of));
+                        new ClientDriver.Options(GAP_NANOS, MOST, client::act, () -> {}, List::of));
             }
         };
     }

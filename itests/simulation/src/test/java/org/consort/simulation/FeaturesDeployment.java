@@ -40,7 +40,7 @@ final class FeaturesDeployment {
 
     private Deployment latest;
     private Optional<Deployment> decision = Optional.empty();
-    private int mostPrimaries;
+    private int maxPrimaries;
 
     FeaturesDeployment(FeaturesChecker checker, Deployment first, FeatureSet before, Optional<FeatureSet> after) {
         this.checker = checker;
@@ -122,8 +122,8 @@ final class FeaturesDeployment {
             }
         }
         if (latest.action() == Action.UPDATE && call.operation == Operation.START) {
-            require(call.primaries >= mostPrimaries, "Rolling: " + member + " has fewer primaries");
-            mostPrimaries = call.primaries;
+            require(call.primaries >= maxPrimaries, "Rolling: " + member + " has fewer primaries");
+            maxPrimaries = call.primaries;
             checkAlone(member, Operation.START);
         } else if (latest.action() == Action.UPDATE && seen.phase() == Phase.ROLLING_BACK && returns(member)) {
             checkAlone(member, Operation.COMMIT);

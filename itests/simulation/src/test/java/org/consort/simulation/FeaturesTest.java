@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class FeaturesTest {
 
-    private static final int MOST_SEEDS = 40;
+    private static final int MAX_SEEDS = 40;
     private static final long MILLIS = 8_000;
 
     @Test
@@ -81,7 +81,7 @@ class FeaturesTest {
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     @Tag("full")
     void a_planted_flaw_is_caught(FeaturesFlaw flaw) {
-        for (long seed = 1; seed <= MOST_SEEDS; seed++) {
+        for (long seed = 1; seed <= MAX_SEEDS; seed++) {
             FeaturesRun run = new FeaturesRun(seed, flaw, true);
             simulate(run, schedule(seed), Trace.none());
             if (run.violation().filter(each -> each.startsWith(flaw.property)).isPresent()) {

@@ -57,7 +57,7 @@ class FixedVotersTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void nodes_that_stop_in_turn_keep_their_votes(long seed) {
-        new Story(seed, 3)
+        new Scenario(seed, 3)
                 .then(new Fault.Leave("a"))
                 .serves("c")
                 .then(new Fault.Leave("b"))
@@ -74,7 +74,7 @@ class FixedVotersTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void a_voter_that_is_behind_completes_a_majority(long seed) {
-        new Story(seed, 3)
+        new Scenario(seed, 3)
                 .kill("c")
                 .serves("a")
                 .kill("b")
@@ -87,7 +87,7 @@ class FixedVotersTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void a_voter_that_has_missed_epochs_completes_a_majority(long seed) {
-        new Story(seed, 3)
+        new Scenario(seed, 3)
                 .kill("c")
                 .then(new Fault.Restack(
                         "a",
@@ -104,7 +104,7 @@ class FixedVotersTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void a_voter_that_was_cut_off_completes_a_majority(long seed) {
-        new Story(seed, 3)
+        new Scenario(seed, 3)
                 .then(new Fault.Split(Set.of("c"), 1_200))
                 .kill("b")
                 .serves("c")
@@ -114,7 +114,7 @@ class FixedVotersTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void a_new_disk_has_no_vote_until_it_replaces_the_old_one(long seed) {
-        new Story(seed, 3)
+        new Scenario(seed, 3)
                 .then(new Fault.Kill("c", true, Fault.DiskFate.EMPTIED, 10))
                 .serves("c")
                 .kill("b")
@@ -131,7 +131,7 @@ class FixedVotersTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void a_group_grows_to_five_and_shrinks_to_three_without_its_leader(long seed) {
-        new Story(seed, 3)
+        new Scenario(seed, 3)
                 .start("d")
                 .start("e")
                 .hasVoters("e", "a b c")
@@ -148,7 +148,7 @@ class FixedVotersTest {
 
     @Test
     void a_change_that_would_lose_the_majority_is_refused() {
-        new Story(1, 3)
+        new Scenario(1, 3)
                 .kill("c")
                 .isRefused("a", "b", "", "have no majority without c")
                 .isRefused("a", "a b c", "", "needs 1 to 255 voters")
@@ -163,7 +163,7 @@ class FixedVotersTest {
 
     @Test
     void the_status_says_how_many_more_failures_the_group_can_bear() {
-        new Story(2, 5)
+        new Scenario(2, 5)
                 .has("a", status -> status.isHealthy() && status.failureTolerance() == 2)
                 .kill("a")
                 .has("b", status -> status.has(Kind.VOTER_MISSING) && status.failureTolerance() == 1)
@@ -182,7 +182,7 @@ class FixedVotersTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void a_voter_with_a_full_disk_does_not_keep_a_healthy_one_out(long seed) {
-        new Story(seed, 3)
+        new Scenario(seed, 3)
                 .then(new Fault.DiskFull("b", 60_000), 1)
                 .kill("c")
                 .start("c")
@@ -193,7 +193,7 @@ class FixedVotersTest {
 
     @Test
     void a_change_that_too_few_disks_can_store_does_not_stop_the_group() {
-        new Story(2, 3)
+        new Scenario(2, 3)
                 .then(new Fault.DiskFull("c", 60_000))
                 .expect(
                         "a",
@@ -208,7 +208,7 @@ class FixedVotersTest {
     @Test
     void a_group_that_returns_to_disk_does_not_wait_for_its_founders() {
         ProtocolStack quorum = ProtocolStack.of("quorum");
-        new Story(2, 3)
+        new Scenario(2, 3)
                 .start("d")
                 .start("e")
                 .changes("c", "a b", "d e")
@@ -225,7 +225,7 @@ class FixedVotersTest {
     void a_change_to_disk_is_not_done_before_the_state_is_on_disk() {
         ProtocolStack quorum = ProtocolStack.of("quorum");
         CompletableFuture<Object> change = new CompletableFuture<>();
-        new Story(1, 1)
+        new Scenario(1, 1)
                 .then(new Fault.Restack("a", quorum.with("storage", "memory")))
                 .then(new Fault.DiskFull("a", 750), 10)
                 .expect(
@@ -241,7 +241,7 @@ class FixedVotersTest {
 
     @Test
     void the_only_voter_can_leave_its_learners() {
-        new Story(2, 3)
+        new Scenario(2, 3)
                 .changes("a", "b c", "")
                 .then(new Fault.Leave("a"))
                 .has("a", status -> status.state() == Group.State.LEFT)
@@ -253,7 +253,7 @@ class FixedVotersTest {
     @Test
     void no_write_is_acknowledged_before_all_configured_members_vote() {
         List<Integer> voters = new ArrayList<>();
-        ClusterSim.runOnce(PLAN, new Story(2, 5).schedule, Trace.none(), process -> {
+        ClusterSim.runOnce(PLAN, new Scenario(2, 5).schedule, Trace.none(), process -> {
                     Group group = process.group();
                     var unused = group.joined()
                             .thenCompose(view -> group.submit(ByteBuffer.allocate(1)))
@@ -267,7 +267,7 @@ class FixedVotersTest {
     @Test
     void a_founder_that_has_lost_the_end_of_its_log_does_not_resume_alone() {
         for (long seed = 1; seed <= 12; seed++) {
-            new Story(seed, 3)
+            new Scenario(seed, 3)
                     .then(new Fault.Kill("b", true, Fault.DiskFate.KEPT, -1), 0)
                     .then(new Fault.Kill("c", true, Fault.DiskFate.KEPT, -1), 0)
                     .then(new Fault.Kill("a", true, Fault.DiskFate.ZEROED, 1))
@@ -282,7 +282,7 @@ class FixedVotersTest {
 
     @Test
     void a_voter_that_has_caught_up_keeps_recovering_when_it_meets_a_blocked_member() {
-        new Story(2, 5)
+        new Scenario(2, 5)
                 .kill("c")
                 .pause(1_000)
                 .then(new Fault.Pause("d", 4_000))
@@ -297,7 +297,7 @@ class FixedVotersTest {
     /** Whatever they acknowledged would be lost when they yield. */
     @Test
     void the_old_majority_does_not_resume_while_the_forced_group_is_blocked() {
-        new Story(1, 5)
+        new Scenario(1, 5)
                 .kill("c")
                 .kill("d")
                 .kill("e")
@@ -339,23 +339,23 @@ class FixedVotersTest {
     static void churn(long seed) {
         SeededRandom random = new SeededRandom(seed);
         int size = seed % 2 == 0 && random.chance(0.5) ? 5 : 3;
-        Story story = new Story(seed, size);
+        Scenario scenario = new Scenario(seed, size);
         List<String> running = new ArrayList<>(List.of("a", "b", "c", "d", "e").subList(0, size));
         for (long steps = random.between(2, 10); steps > 0 || running.size() != size / 2 + 1; steps--) {
             String who = RandomSchedules.name(random.below(size));
             long pauseMillis = random.between(1, 800) >> random.below(5);
             if (running.remove(who)) {
-                story.then(new Fault.Kill(who, random.chance(0.5), Fault.DiskFate.KEPT, -1), pauseMillis + 1);
+                scenario.then(new Fault.Kill(who, random.chance(0.5), Fault.DiskFate.KEPT, -1), pauseMillis + 1);
             } else {
                 running.add(who);
-                story.then(new Fault.Join(who), pauseMillis + 1);
+                scenario.then(new Fault.Join(who), pauseMillis + 1);
             }
         }
-        story.pause(3_000).serves(running.get(0)).run();
+        scenario.pause(3_000).serves(running.get(0)).run();
     }
 
     /** Steps in virtual time, under a constant load and with all of the simulator's checkers. */
-    private static final class Story implements Application {
+    private static final class Scenario implements Application {
 
         private static final long STEP_MILLIS = 700;
         private static final long RECOVERY_MILLIS = 2_500;
@@ -369,35 +369,35 @@ class FixedVotersTest {
         private final Map<String, Process> processes = new TreeMap<>();
         private long nowMillis = 100;
 
-        Story(long seed, int size) {
+        Scenario(long seed, int size) {
             schedule = Schedule.quiet(seed, size)
                     .policy(seed % 2 == 0 ? View.Policy.STATIC : View.Policy.MAJORITY)
                     .settings(Map.of("storage", "durable", "election.timeout.ms", "150"));
         }
 
-        Story pause(long millis) {
+        Scenario pause(long millis) {
             nowMillis += millis;
             return this;
         }
 
-        Story then(Fault fault, long pauseMillis) {
+        Scenario then(Fault fault, long pauseMillis) {
             faults.add(new Schedule.Timed(nowMillis, fault));
             return pause(pauseMillis);
         }
 
-        Story then(Fault fault) {
+        Scenario then(Fault fault) {
             return then(fault, STEP_MILLIS);
         }
 
-        Story kill(String node) {
+        Scenario kill(String node) {
             return then(new Fault.Kill(node, true, Fault.DiskFate.KEPT, -1));
         }
 
-        Story start(String node) {
+        Scenario start(String node) {
             return then(new Fault.Join(node));
         }
 
-        Story serves(String node) {
+        Scenario serves(String node) {
             return pause(RECOVERY_MILLIS)
                     .expect(
                             node,
@@ -406,7 +406,7 @@ class FixedVotersTest {
                             Outcome.Done.class::isInstance);
         }
 
-        Story doesNotServe(String node) {
+        Scenario doesNotServe(String node) {
             return pause(STEP_MILLIS)
                     .expect(
                             node,
@@ -415,7 +415,7 @@ class FixedVotersTest {
                             outcome -> !(outcome instanceof Outcome.Done));
         }
 
-        Story changes(String node, String remove, String add) {
+        Scenario changes(String node, String remove, String add) {
             return expect(
                     node,
                     "other voters",
@@ -423,7 +423,7 @@ class FixedVotersTest {
                     Outcome.Done.class::isInstance);
         }
 
-        Story isRefused(String node, String remove, String add, String why) {
+        Scenario isRefused(String node, String remove, String add, String why) {
             return expect(
                     node,
                     why,
@@ -432,7 +432,7 @@ class FixedVotersTest {
                             && outcome.toString().contains(why));
         }
 
-        Story hasVoters(String node, String voters) {
+        Scenario hasVoters(String node, String voters) {
             return has(
                     node,
                     status -> status.voters().stream()
@@ -441,7 +441,7 @@ class FixedVotersTest {
                             .equals(names(voters)));
         }
 
-        Story has(String node, Predicate<Group.Status> isRight) {
+        Scenario has(String node, Predicate<Group.Status> isRight) {
             return expect(
                     node,
                     "another status",
@@ -453,7 +453,7 @@ class FixedVotersTest {
             return text.isEmpty() ? Set.of() : Set.of(text.split(" "));
         }
 
-        Story expect(
+        Scenario expect(
                 String node,
                 String what,
                 Function<Group, CompletableFuture<?>> request,

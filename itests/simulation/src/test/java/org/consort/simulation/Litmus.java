@@ -46,7 +46,7 @@ record Litmus(String name, Mode mode, List<List<Step>> threads, Predicate<long[]
     record Release() implements Step {}
 
     /** Waits until what it has written is acknowledged, and says so. */
-    record Say() implements Step {}
+    record Signal() implements Step {}
 
     /** Waits until so many have said so. */
     record Await(int count) implements Step {}
@@ -167,7 +167,7 @@ record Litmus(String name, Mode mode, List<List<Step>> threads, Predicate<long[]
                 "stale read",
                 mode,
                 List.of(
-                        List.of(new Write(X, 1), new Release(), new Say()),
+                        List.of(new Write(X, 1), new Release(), new Signal()),
                         List.of(new Await(1), new Read(X, 0)),
                         List.of(new Await(1), new Read(X, 1))),
                 r -> r[0] == 0 || r[1] == 0,
@@ -180,8 +180,8 @@ record Litmus(String name, Mode mode, List<List<Step>> threads, Predicate<long[]
                 "lost update",
                 mode,
                 List.of(
-                        List.of(new Read(X, 0), new Increment(X, 0), new Say()),
-                        List.of(new Read(X, 1), new Increment(X, 1), new Say()),
+                        List.of(new Read(X, 0), new Increment(X, 0), new Signal()),
+                        List.of(new Read(X, 1), new Increment(X, 1), new Signal()),
                         List.of(new Await(2), new Final(X, 2))),
                 r -> r[2] == 1,
                 true);
@@ -192,8 +192,8 @@ record Litmus(String name, Mode mode, List<List<Step>> threads, Predicate<long[]
                 "atomic update",
                 mode,
                 List.of(
-                        List.of(new Add(X), new Say()),
-                        List.of(new Add(X), new Say()),
+                        List.of(new Add(X), new Signal()),
+                        List.of(new Add(X), new Signal()),
                         List.of(new Await(2), new Final(X, 2))),
                 r -> r[2] != 2,
                 false);

@@ -22,7 +22,7 @@ final class LitmusModel extends WrappedFactory {
     private static final int VARIABLE_BYTES = 256;
     private static final int REGISTERS = 4;
     private static final int THREADS = 4;
-    private static final int MOST_PROMPTS = 150;
+    private static final int MAX_PROMPTS = 150;
     private static final long GAP_NANOS = 1_000_000L;
     private static final int MOST = 1_400;
 
@@ -36,7 +36,7 @@ final class LitmusModel extends WrappedFactory {
     private final long[] registers = new long[REGISTERS];
     private final boolean[] done = new boolean[THREADS];
     private int round;
-    private int said;
+    private int signals;
     private int prompts;
     private boolean spoiled;
 
@@ -85,16 +85,16 @@ final class LitmusModel extends WrappedFactory {
         return registers[number];
     }
 
-    void say(int inRound) {
-        said += inRound == round ? 1 : 0;
+    void signal(int inRound) {
+        signals += inRound == round ? 1 : 0;
     }
 
-    int said() {
-        return said;
+    int signals() {
+        return signals;
     }
 
     /** Discards this round: a request was not answered as it had to be. */
-    void spoil(int ofRound) {
+    void discardRound(int ofRound) {
         spoiled |= ofRound == round;
     }
 
@@ -116,14 +116,14 @@ final class LitmusModel extends WrappedFactory {
 
     /** Counts a prompt of any thread; a round that does not end is given up. */
     void prompted() {
-        if (++prompts > MOST_PROMPTS * THREADS) {
+        if (++prompts > MAX_PROMPTS * THREADS) {
             next();
         }
     }
 
     private void next() {
         round++;
-        said = 0;
+        signals = 0;
         prompts = 0;
         spoiled = false;
         Arrays.fill(registers, 0);
@@ -136,14 +136,14 @@ final class LitmusModel extends WrappedFactory {
         return withMachine(
                 model,
                 context -> new ClientDriver(
-                        model.machine(flaw.bend(context)),
+                        model.machine(flaw.inject(context)),
                         context,
-                        new ClientDriver.Manner(
+                        new ClientDriver.Options(
                                 GAP_NANOS,
                                 MOST,
                                 () -> thread(group).prompt(group.get(Memory.class)),
                                 () -> {},
-                                flaw.bends())));
+                                flaw.entryMutator())));
     }
 
     /** The thread of a node. A node that is started again takes the place of the one before. */

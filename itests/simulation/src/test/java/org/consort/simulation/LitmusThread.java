@@ -42,7 +42,7 @@ final class LitmusThread {
         if (session.isEmpty()) {
             session = Optional.of(Session.on(memory));
             // A thread before this one, in a process that died, may have taken steps of this round already.
-            model.spoil(model.round());
+            model.discardRound(model.round());
         }
         model.prompted();
         Session mine = session.orElseThrow();
@@ -73,23 +73,23 @@ final class LitmusThread {
             try {
                 take(mine, mine.region(LitmusModel.REGION), steps.get(step));
             } catch (ConsortException e) {
-                model.spoil(round);
+                model.discardRound(round);
             }
         }
     }
 
     private void take(Session mine, Region region, Litmus.Step next) {
         if (next instanceof Litmus.Await await) {
-            if (model.said() >= await.count()) {
+            if (model.signals() >= await.count()) {
                 step++;
                 take(mine, region, model.program().threads().get(number).get(step));
             }
             return;
         }
         step++;
-        if (next instanceof Litmus.Say) {
+        if (next instanceof Litmus.Signal) {
             int ofRound = round;
-            awaited = released.thenRun(() -> model.say(ofRound));
+            awaited = released.thenRun(() -> model.signal(ofRound));
         } else if (next instanceof Litmus.Write write) {
             write(region, model.offset(write.variable()), write.value());
         } else if (next instanceof Litmus.Increment increment) {
@@ -138,7 +138,7 @@ final class LitmusThread {
         int asked = round;
         return future.thenApply(reply -> {
             if (!reply.isDone()) {
-                model.spoil(asked);
+                model.discardRound(asked);
             }
             return reply;
         });

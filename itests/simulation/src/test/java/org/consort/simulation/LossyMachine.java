@@ -30,7 +30,7 @@ final class LossyMachine implements StateMachine {
     @Override
     public void receive(Entry entry) {
         if (!random.chance(loss)) {
-            flaw.heard(entry, view.orElseThrow()).forEach(machine::receive);
+            flaw.onReceive(entry, view.orElseThrow()).forEach(machine::receive);
         }
     }
 

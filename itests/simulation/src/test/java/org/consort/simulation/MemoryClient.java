@@ -107,7 +107,7 @@ final class MemoryClient {
 
     private void release(Session mine) {
         AcknowledgedWrites.Release release = notes.releases();
-        var unused = Outcome.of(mine.release()).thenAccept(reply -> notes.told(release, reply, Map.of(), Map.of()));
+        var unused = Outcome.of(mine.release()).thenAccept(reply -> notes.recordOutcome(release, reply, Map.of(), Map.of()));
     }
 
     private void writeVolatile(Session mine) {
@@ -116,7 +116,7 @@ final class MemoryClient {
         notes.writes(cell, value);
         AcknowledgedWrites.Release release = notes.releases();
         var unused = Outcome.of(region(mine, cell).setVolatile(NumberType.LONG, offset(cell), value))
-                .thenAccept(reply -> notes.told(release, reply, Map.of(), Map.of()));
+                .thenAccept(reply -> notes.recordOutcome(release, reply, Map.of(), Map.of()));
     }
 
     private void add(Session mine) {
@@ -124,7 +124,7 @@ final class MemoryClient {
         var unused = Outcome.of(region(mine, COUNTER).getAndAdd(NumberType.LONG, offset(COUNTER), 1L))
                 .thenAccept(reply -> {
                     long before = reply instanceof Outcome.Done<Long> done ? done.value() : 0;
-                    notes.told(release, reply, Map.of(COUNTER, before), Map.of(COUNTER, before + 1));
+                    notes.recordOutcome(release, reply, Map.of(COUNTER, before), Map.of(COUNTER, before + 1));
                 });
     }
 
@@ -136,7 +136,7 @@ final class MemoryClient {
                         region(mine, EXCHANGED).compareAndExchange(NumberType.LONG, offset(EXCHANGED), expected, value))
                 .thenAccept(reply -> {
                     long before = reply instanceof Outcome.Done<Long> done ? done.value() : 0;
-                    notes.told(
+                    notes.recordOutcome(
                             release,
                             reply,
                             Map.of(EXCHANGED, before),

@@ -44,7 +44,7 @@ enum MemoryFlaw {
     private static final int ATOMIC = 34;
 
     /** The entries as a flawed machine takes them, one after the other. */
-    Function<Entry, List<Entry>> bends() {
+    Function<Entry, List<Entry>> entryMutator() {
         List<Entry> late = new ArrayList<>();
         return switch (this) {
             case IGNORES_EXPECTATIONS -> entry -> List.of(withoutExpectation(entry));
@@ -67,7 +67,7 @@ enum MemoryFlaw {
         ByteBuffer bytes = copy(entry);
         int at = bytes.limit() - ATOMIC;
         boolean isConditional = bytes.limit() > ATOMIC && bytes.get(0) == WRITE && bytes.get(at) == 2;
-        return isConditional && isAlone(bytes) ? Bent.of(entry, bytes.put(at, (byte) 1), entry.isLocal()) : entry;
+        return isConditional && isAlone(bytes) ? FlawedEntry.of(entry, bytes.put(at, (byte) 1), entry.isLocal()) : entry;
     }
 
     /** Nothing but an atomic operation. */
@@ -81,7 +81,7 @@ enum MemoryFlaw {
             return entry;
         }
         int at = BARRIER_NAME + 1 + bytes.get(BARRIER_NAME);
-        return bytes.getInt(at) > 2 ? Bent.of(entry, bytes.putInt(at, bytes.getInt(at) - 1), entry.isLocal()) : entry;
+        return bytes.getInt(at) > 2 ? FlawedEntry.of(entry, bytes.putInt(at, bytes.getInt(at) - 1), entry.isLocal()) : entry;
     }
 
     private static List<Entry> torn(Entry entry, List<Entry> late) {
@@ -103,8 +103,8 @@ enum MemoryFlaw {
             now.add(entry);
             return now;
         }
-        now.add(Bent.of(entry, part(bytes, FIRST_RUN + first, second), entry.isLocal()));
-        late.add(Bent.of(entry, part(bytes, FIRST_RUN, first), false));
+        now.add(FlawedEntry.of(entry, part(bytes, FIRST_RUN + first, second), entry.isLocal()));
+        late.add(FlawedEntry.of(entry, part(bytes, FIRST_RUN, first), false));
         return now;
     }
 
@@ -121,7 +121,7 @@ enum MemoryFlaw {
     private static List<Entry> swapped(Entry entry, List<Entry> late) {
         boolean canWait = !entry.isLocal() && entry.payload().get(0) == WRITE && entry.index() % 3 == 0;
         if (late.isEmpty() && canWait) {
-            late.add(Bent.of(entry, copy(entry), false));
+            late.add(FlawedEntry.of(entry, copy(entry), false));
             return List.of();
         }
         // The answer is that of the last.
@@ -135,16 +135,16 @@ enum MemoryFlaw {
     }
 
     /** The context as the flawed machine uses it. */
-    StateMachineContext bend(StateMachineContext context) {
-        return this == READS_WHAT_IT_HAS ? new Hasty(context) : context;
+    StateMachineContext inject(StateMachineContext context) {
+        return this == READS_WHAT_IT_HAS ? new StaleReadContext(context) : context;
     }
 
     /** What an entry has, which may be kept longer than that. */
-    private record Bent(long index, long epoch, MemberId sender, int ordinal, boolean isLocal, ByteBuffer bytes)
+    private record FlawedEntry(long index, long epoch, MemberId sender, int ordinal, boolean isLocal, ByteBuffer bytes)
             implements Entry {
 
-        static Bent of(Entry entry, ByteBuffer bytes, boolean isLocal) {
-            return new Bent(entry.index(), entry.epoch(), entry.sender(), entry.ordinal(), isLocal, bytes);
+        static FlawedEntry of(Entry entry, ByteBuffer bytes, boolean isLocal) {
+            return new FlawedEntry(entry.index(), entry.epoch(), entry.sender(), entry.ordinal(), isLocal, bytes);
         }
 
         @Override
@@ -168,7 +168,7 @@ enum MemoryFlaw {
         }
     }
 
-    private record Hasty(StateMachineContext context) implements StateMachineContext {
+    private record StaleReadContext(StateMachineContext context) implements StateMachineContext {
         @Override
         public Group group() {
             return context.group();

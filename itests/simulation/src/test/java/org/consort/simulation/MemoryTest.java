@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MemoryTest {
 
     private static final int MEMBERS = 4;
-    private static final int MOST_SEEDS = 60;
+    private static final int MAX_SEEDS = 60;
     private static final long MILLIS = 1_500;
 
     @Test
@@ -67,7 +67,7 @@ class MemoryTest {
     })
     @Tag("full")
     void a_memory_that_is_wrong_is_caught(MemoryFlaw flaw, String property) {
-        for (long seed = 1; seed <= MOST_SEEDS; seed++) {
+        for (long seed = 1; seed <= MAX_SEEDS; seed++) {
             MemoryWorkload memory = new MemoryWorkload(seed, flaw);
             run(memory, seed, true);
             Optional<String> violation = memory.violation();

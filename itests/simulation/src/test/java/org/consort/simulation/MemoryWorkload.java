@@ -101,14 +101,14 @@ final class MemoryWorkload extends WrappedFactory {
             @Override
             public StateMachine machine(StateMachineContext context) {
                 return new ClientDriver(
-                        model.machine(flaw.bend(context)),
+                        model.machine(flaw.inject(context)),
                         context,
-                        new ClientDriver.Manner(
+                        new ClientDriver.Options(
                                 GAP_NANOS,
                                 MOST,
                                 () -> client.act(group.get(Memory.class)),
                                 () -> client.watch().ifPresent(watch -> forget(watch, (Memory) model.api())),
-                                flaw.bends()));
+                                flaw.entryMutator()));
             }
         };
     }

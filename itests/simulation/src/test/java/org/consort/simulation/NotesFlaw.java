@@ -28,14 +28,14 @@ enum NotesFlaw {
     SKIPS_CALLS;
 
     /** The algorithm as the flawed member runs it. */
-    ReplicationAlgorithm bend(ReplicationAlgorithm algorithm) {
+    ReplicationAlgorithm inject(ReplicationAlgorithm algorithm) {
         boolean affected = algorithm.name().equals("active")
                 ? this == SKIPS_CALLS
                 : this == TELLS_TOO_SOON || this == REPEATS_AFTER_TAKEOVER;
-        return affected ? new Bent(algorithm, this) : algorithm;
+        return affected ? new FlawedAlgorithm(algorithm, this) : algorithm;
     }
 
-    private record Bent(ReplicationAlgorithm algorithm, NotesFlaw flaw) implements ReplicationAlgorithm {
+    private record FlawedAlgorithm(ReplicationAlgorithm algorithm, NotesFlaw flaw) implements ReplicationAlgorithm {
         @Override
         public String name() {
             return algorithm.name();
@@ -116,7 +116,7 @@ enum NotesFlaw {
     }
 
     /** The snapshot as the flawed member reads it. */
-    byte[] bend(byte[] snapshot) throws IOException {
+    byte[] inject(byte[] snapshot) throws IOException {
         return this == FORGETS_QUEUED_CALLS ? withoutItems(snapshot) : snapshot;
     }
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class NotesTest {
 
     private static final int MEMBERS = 4;
-    private static final int MOST_SEEDS = 400;
+    private static final int MAX_SEEDS = 400;
     private static final long MILLIS = 2_200;
 
     @Test
@@ -88,7 +88,7 @@ class NotesTest {
     }
 
     private static void caught(NotesFlaw flaw) {
-        for (long seed = 1; seed <= MOST_SEEDS; seed++) {
+        for (long seed = 1; seed <= MAX_SEEDS; seed++) {
             NotesWorkload notes = new NotesWorkload(seed, flaw);
             run(notes, seed);
             Optional<String> violation = notes.violation();

@@ -49,8 +49,8 @@ final class NotesWorkload extends WrappedFactory {
 
     private static ServicesFactory services(NotesFlaw flaw) {
         ServicesFactory services = new ServicesFactory();
-        services.addAlgorithm(flaw.bend(new ActiveAlgorithm()));
-        services.addAlgorithm(flaw.bend(new HotStandbyAlgorithm()));
+        services.addAlgorithm(flaw.inject(new ActiveAlgorithm()));
+        services.addAlgorithm(flaw.inject(new HotStandbyAlgorithm()));
         return services;
     }
 
@@ -137,7 +137,7 @@ final class NotesWorkload extends WrappedFactory {
 
         @Override
         public void restore(InputStream in) throws IOException {
-            machine.restore(new ByteArrayInputStream(flaw.bend(in.readAllBytes())));
+            machine.restore(new ByteArrayInputStream(flaw.inject(in.readAllBytes())));
         }
 
         @Override

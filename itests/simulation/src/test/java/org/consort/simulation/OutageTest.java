@@ -201,8 +201,8 @@ class OutageTest {
             }
         }
 
-        private void see(String what, long value, long leastStep) {
-            if (value < seen.getOrDefault(what, 0L) + leastStep) {
+        private void see(String what, long value, long minStep) {
+            if (value < seen.getOrDefault(what, 0L) + minStep) {
                 violations.add("the " + what + " goes back");
             } else if (value > 0) {
                 seen.put(what, value);

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Linearizable reads through both protocols, and what is caught of protocols that answer wrongly. */
 class ReadsTest {
 
-    private static final int MOST_SEEDS = 300;
+    private static final int MAX_SEEDS = 300;
 
     static Stream<Seeds.Chunk> bare() {
         return Seeds.chunks(300);
@@ -114,7 +114,7 @@ class ReadsTest {
     }
 
     private static void caught(Property property, ProtocolFactory planted) {
-        for (long seed = 1; seed < MOST_SEEDS; seed++) {
+        for (long seed = 1; seed < MAX_SEEDS; seed++) {
             Schedule any = Runs.reading(RandomSchedules.of(seed));
             Schedule schedule = any.policy() == View.Policy.LAST_SURVIVOR ? any.policy(View.Policy.MAJORITY) : any;
             Optional<String> violation = property.violation(
@@ -140,7 +140,7 @@ class ReadsTest {
 
         @Override
         public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
-            Bent bent = new Bent(context, bug);
+            FlawedContext bent = new FlawedContext(context, bug);
             Protocol machine = sound.create(settings, self, bent);
             return (Protocol) Proxy.newProxyInstance(
                     Protocol.class.getClassLoader(), new Class<?>[] {Protocol.class}, (proxy, method, arguments) -> {
@@ -157,13 +157,13 @@ class ReadsTest {
     }
 
     /** What the machine does, with the bug. */
-    private static final class Bent implements ProtocolContext {
+    private static final class FlawedContext implements ProtocolContext {
         private final ProtocolContext context;
         private final Bug bug;
         private final Set<Long> open = new HashSet<>();
         private long last;
 
-        private Bent(ProtocolContext context, Bug bug) {
+        private FlawedContext(ProtocolContext context, Bug bug) {
             this.context = context;
             this.bug = bug;
         }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Members report trouble while it lasts, and only then. */
 class ReportedStateTest {
 
-    private final Hearing hearing = new Hearing();
+    private final StateRecorder hearing = new StateRecorder();
 
     @Test
     void listeners_hear_of_a_disk_that_fails_and_that_it_works_again() {
@@ -51,7 +51,7 @@ class ReportedStateTest {
                         new Schedule.Timed(0, new Fault.DiskSmall("b", 400_000)),
                         new Schedule.Timed(100, new Fault.Crash("c", false, -1))));
 
-        assertNeverHeard("disk is failing");
+        assertNeverReported("disk is failing");
     }
 
     @Test
@@ -63,10 +63,10 @@ class ReportedStateTest {
             runOnDisk(schedule);
         }
 
-        assertNeverHeard("BLOCKED");
+        assertNeverReported("BLOCKED");
     }
 
-    private void assertNeverHeard(String text) {
+    private void assertNeverReported(String text) {
         assertTrue(hearing.heard.contains("b ACTIVE "));
         assertEquals(
                 List.of(),
@@ -81,10 +81,10 @@ class ReportedStateTest {
     }
 
     /** Listens to each group from the start. */
-    private static final class Hearing extends WrappedFactory {
+    private static final class StateRecorder extends WrappedFactory {
         private final List<String> heard = new ArrayList<>();
 
-        Hearing() {
+        StateRecorder() {
             super(new ControlFactory());
         }
 

@@ -60,23 +60,23 @@ class VersionLevelsTest {
         assertTrue(found.contains("the states differ"), found);
     }
 
-    private static Story random(long seed, Flaw flaw) {
+    private static Scenario random(long seed, Flaw flaw) {
         SeededRandom random = new SeededRandom(seed);
-        Story story = new Story(seed, 0, flaw);
+        Scenario scenario = new Scenario(seed, 0, flaw);
         for (int step = 0; step < 24; step++) {
             String node = random.pick(NODES);
             int minor = 1 + step / 12 - (random.chance(0.2) ? 1 : 0);
             if (random.chance(0.3)) {
-                story.restart(node, minor);
+                scenario.restart(node, minor);
             } else {
-                story.remove(node)
+                scenario.remove(node)
                         .tryToRaise(random.pick(NODES))
                         .pause(random.below(60))
                         .add(node, minor);
             }
-            story.pause(random.below(10)).tryToRaise(random.pick(NODES)).pause(random.below(500));
+            scenario.pause(random.below(10)).tryToRaise(random.pick(NODES)).pause(random.below(500));
         }
-        return story.restartAll(2)
+        return scenario.restartAll(2)
                 .raise("a", "level=2")
                 .submit("a", 2, "Done")
                 .submit("b", 2, "Done")
@@ -86,7 +86,7 @@ class VersionLevelsTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
     void the_level_waits_for_all_voters_and_then_keeps_old_nodes_out(long seed) {
-        new Story(seed, 0, Flaw.NONE)
+        new Scenario(seed, 0, Flaw.NONE)
                 .update("a", 1)
                 .restart("b", 1)
                 .settle()
@@ -122,7 +122,7 @@ class VersionLevelsTest {
 
     @Test
     void a_model_that_is_replaced_while_the_level_rises_follows_it_or_stops() {
-        new Story(1, 0, Flaw.NONE)
+        new Scenario(1, 0, Flaw.NONE)
                 .restartAll(1)
                 .remove("b")
                 .remove("c")
@@ -140,7 +140,7 @@ class VersionLevelsTest {
 
     @Test
     void a_model_that_is_added_to_a_stopped_group_waits_until_all_have_it() {
-        new Story(1, ABSENT, Flaw.NONE)
+        new Scenario(1, ABSENT, Flaw.NONE)
                 .restart("a", 0)
                 .restart("b", 0)
                 .restart("c", ABSENT)
@@ -158,7 +158,7 @@ class VersionLevelsTest {
 
     @Test
     void an_added_model_starts_in_the_same_view_although_the_snapshots_differ() {
-        new Story(1, ABSENT, Flaw.NONE)
+        new Scenario(1, ABSENT, Flaw.NONE)
                 .restart("c", ABSENT)
                 .settle()
                 .restartAll(0)
@@ -180,41 +180,41 @@ class VersionLevelsTest {
         assertTrue(found.contains("the states differ"), found);
     }
 
-    private static Story addition(long seed, Flaw flaw) {
+    private static Scenario addition(long seed, Flaw flaw) {
         SeededRandom random = new SeededRandom(seed);
-        Story story = new Story(seed, ABSENT, flaw);
+        Scenario scenario = new Scenario(seed, ABSENT, flaw);
         // Without c, the group can't add it, so no node may be kept out.
         for (int step = 0; step < 8; step++) {
             String node = random.pick(NODES);
             if (node.equals("c") || random.chance(0.4)) {
-                story.restart(node, node.equals("c") || random.chance(0.5) ? ABSENT : 0)
+                scenario.restart(node, node.equals("c") || random.chance(0.5) ? ABSENT : 0)
                         .pause(20);
             } else {
-                story.remove(node).pause(random.below(60)).add(node, 0);
+                scenario.remove(node).pause(random.below(60)).add(node, 0);
             }
-            story.tryToRaise(random.pick(NODES)).pause(random.below(500));
+            scenario.tryToRaise(random.pick(NODES)).pause(random.below(500));
         }
-        story.settle()
+        scenario.settle()
                 .update("a", 0)
                 .update("b", 0)
                 .raise("a", "c does not have model")
                 .add("c", 0);
         for (int step = 0; step < 4; step++) {
             String node = random.pick(NODES);
-            story.pause(random.below(20)).tryToRaise(random.pick(NODES)).pause(random.below(4));
+            scenario.pause(random.below(20)).tryToRaise(random.pick(NODES)).pause(random.below(4));
             if (random.chance(0.6)) {
-                story.restart(node, 0).pause(20 + random.below(700));
+                scenario.restart(node, 0).pause(20 + random.below(700));
             } else {
-                story.update(node, 0);
+                scenario.update(node, 0);
             }
         }
-        story.settle().raise("a", "module=versioned, level=0");
-        NODES.forEach(node -> story.submit(node, 0, "Done"));
-        return story.restartAll(0).submit("c", 0, "Done");
+        scenario.settle().raise("a", "module=versioned, level=0");
+        NODES.forEach(node -> scenario.submit(node, 0, "Done"));
+        return scenario.restartAll(0).submit("c", 0, "Done");
     }
 
     /** Steps in virtual time, under load and with all of the simulator's checkers. With an odd seed, a restart replays the whole epoch. */
-    private static final class Story implements Application {
+    private static final class Scenario implements Application {
 
         private record Step(long atMillis, Runnable action) {}
 
@@ -228,22 +228,22 @@ class VersionLevelsTest {
         private final Map<Long, Long> states = new HashMap<>();
         private long nowMillis = 300;
 
-        Story(long seed, int minor, Flaw flaw) {
+        Scenario(long seed, int minor, Flaw flaw) {
             this.seed = seed;
             this.flaw = flaw;
             NODES.forEach(node -> builds.put(node, minor));
         }
 
-        Story pause(long millis) {
+        Scenario pause(long millis) {
             nowMillis += millis;
             return this;
         }
 
-        Story settle() {
+        Scenario settle() {
             return pause(3_000);
         }
 
-        private Story then(Runnable action) {
+        private Scenario then(Runnable action) {
             steps.add(new Step(nowMillis, action));
             return pause(1);
         }
@@ -252,55 +252,55 @@ class VersionLevelsTest {
             return processes.get(node).group();
         }
 
-        Story restart(String node, int minor) {
+        Scenario restart(String node, int minor) {
             return restart(node, minor, 5);
         }
 
-        Story restart(String node, int minor, long downMillis) {
+        Scenario restart(String node, int minor, long downMillis) {
             return then(() -> {
                 builds.put(node, minor);
                 processes.get(node).kill(downMillis);
             });
         }
 
-        Story restartAll(int minor) {
+        Scenario restartAll(int minor) {
             NODES.forEach(node -> restart(node, minor));
             return settle();
         }
 
-        Story remove(String node) {
+        Scenario remove(String node) {
             return then(() -> ConsortNode.moduleRemoving(group(node), models.get(node)));
         }
 
-        Story add(String node, int minor) {
+        Scenario add(String node, int minor) {
             return then(() -> {
                 builds.put(node, minor);
                 var unused = ConsortNode.moduleAdded(group(node), models(node).get(0));
             });
         }
 
-        Story update(String node, int minor) {
+        Scenario update(String node, int minor) {
             return remove(node).pause(100).add(node, minor).pause(300);
         }
 
-        Story tryToRaise(String node) {
+        Scenario tryToRaise(String node) {
             return then(() -> group(node).raiseVersionLevels());
         }
 
-        Story raise(String node, String answer) {
+        Scenario raise(String node, String answer) {
             return expect(answer, () -> Outcome.of(group(node).raiseVersionLevels()));
         }
 
-        Story submit(String node, int operation, String answer) {
+        Scenario submit(String node, int operation, String answer) {
             return expect(answer, () -> models.get(node).submit(operation));
         }
 
-        Story says(String node, String why) {
+        Scenario says(String node, String why) {
             return expect(
                     why, () -> CompletableFuture.completedFuture(group(node).stateDetail()));
         }
 
-        private Story expect(String part, Supplier<CompletableFuture<?>> request) {
+        private Scenario expect(String part, Supplier<CompletableFuture<?>> request) {
             AtomicReference<Object> answer = new AtomicReference<>("no answer");
             long atMillis = nowMillis;
             return then(() -> request.get().thenAccept(answer::set)).pause(300).then(() -> {
@@ -335,7 +335,7 @@ class VersionLevelsTest {
             VersionedModel model = models.get(process.name());
             if (model.hasStarted()) {
                 var unused = model.submit(count % 3);
-                model.smuggle(count % 4 == 0 ? new byte[0] : new byte[] {(byte) (count % 4)});
+                model.submitUnchecked(count % 4 == 0 ? new byte[0] : new byte[] {(byte) (count % 4)});
             }
             if (!steps.isEmpty()) {
                 process.after(50, () -> write(process, count + 1));

@@ -49,7 +49,7 @@ final class VersionedModel implements ModelFactory, Model {
     }
 
     /** Gets any bytes into the log, as a faulty member might. */
-    void smuggle(byte... payload) {
+    void submitUnchecked(byte... payload) {
         lies = true;
         var unused = context.submit(ByteBuffer.wrap(payload), Delivery.ATOMIC);
         lies = false;

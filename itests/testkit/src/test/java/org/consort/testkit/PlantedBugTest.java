@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class PlantedBugTest {
 
-    private static final int MOST_SEEDS = 400;
+    private static final int MAX_SEEDS = 400;
 
     @Test
     void total_order_catches_two_items_swapped_at_one_member() {
@@ -149,7 +149,7 @@ class PlantedBugTest {
     }
 
     private static Schedule failing(Bug bug) {
-        for (long seed = 1; seed < MOST_SEEDS; seed++) {
+        for (long seed = 1; seed < MAX_SEEDS; seed++) {
             Schedule schedule = RandomSchedules.of(seed);
             if (ProtocolSim.runOnce(new SequencerFactory(bug), schedule, Trace.none())
                     .violation()
@@ -167,7 +167,7 @@ class PlantedBugTest {
     }
 
     private static Optional<String> firstFailure(Bug bug, Property property) {
-        for (long seed = 1; seed < MOST_SEEDS; seed++) {
+        for (long seed = 1; seed < MAX_SEEDS; seed++) {
             Schedule schedule = RandomSchedules.of(seed);
             SimResult result = ProtocolSim.runOnce(new SequencerFactory(bug), schedule, Trace.none());
             Optional<String> violation = property.violation(result.history());

@@ -24,7 +24,7 @@ import org.consort.View;
  */
 public abstract class ModelCluster<N extends ClusterNode<?>> {
 
-    private static final int MOST_TURNS = 200_000;
+    private static final int MAX_TURNS = 200_000;
 
     /** The nodes of the current view, oldest first. */
     public final List<N> nodes = new ArrayList<>();
@@ -74,7 +74,7 @@ public abstract class ModelCluster<N extends ClusterNode<?>> {
 
     /** Runs everything that is pending, except timers and the entries of nodes that lag. */
     public void settle() {
-        for (int turn = 0; turn < MOST_TURNS; turn++) {
+        for (int turn = 0; turn < MAX_TURNS; turn++) {
             catchUp();
             nodes.forEach(RecordingContext::settle);
             if (!orderNext()) {

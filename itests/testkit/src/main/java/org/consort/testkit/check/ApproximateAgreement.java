@@ -11,8 +11,8 @@ public final class ApproximateAgreement {
     private final double epsilon;
     private double least = Double.POSITIVE_INFINITY;
     private double most = Double.NEGATIVE_INFINITY;
-    private double leastEnd = Double.POSITIVE_INFINITY;
-    private double mostEnd = Double.NEGATIVE_INFINITY;
+    private double minEnd = Double.POSITIVE_INFINITY;
+    private double maxEnd = Double.NEGATIVE_INFINITY;
     private Optional<String> outside = Optional.empty();
 
     /**
@@ -40,14 +40,14 @@ public final class ApproximateAgreement {
     /** Records a member's final value. */
     public void ended(String who, double value) {
         held(who, value);
-        leastEnd = Math.min(leastEnd, value);
-        mostEnd = Math.max(mostEnd, value);
+        minEnd = Math.min(minEnd, value);
+        maxEnd = Math.max(maxEnd, value);
     }
 
     /** Returns a description of the first violation, or empty if there is none. */
     public Optional<String> violation() {
-        return mostEnd - leastEnd > epsilon
-                ? Optional.of("the final values range from " + leastEnd + " to " + mostEnd + ", more than " + epsilon
+        return maxEnd - minEnd > epsilon
+                ? Optional.of("the final values range from " + minEnd + " to " + maxEnd + ", more than " + epsilon
                         + " apart")
                 : outside;
     }

@@ -25,7 +25,7 @@ public final class CallsExactlyOnce {
      */
     public record Told(String lineage, int place, String as) {}
 
-    private enum Fate {
+    private enum Status {
         OPEN,
         ACKNOWLEDGED,
         UNKNOWN,
@@ -33,7 +33,7 @@ public final class CallsExactlyOnce {
     }
 
     private static final class Call {
-        Fate fate = Fate.OPEN;
+        Status status = Status.OPEN;
         Told told = new Told("", 0, "");
         long ended = Long.MAX_VALUE;
     }
@@ -50,27 +50,27 @@ public final class CallsExactlyOnce {
 
     /** Records that a call succeeded with this result. */
     public void acknowledged(String id, Told told, long now) {
-        Call call = end(id, Fate.ACKNOWLEDGED);
+        Call call = end(id, Status.ACKNOWLEDGED);
         call.told = told;
         call.ended = now;
     }
 
     /** Records that the outcome of a call is unknown. */
     public void unknown(String id) {
-        end(id, Fate.UNKNOWN);
+        end(id, Status.UNKNOWN);
     }
 
     /** Records that a call was certainly not executed. */
     public void notExecuted(String id) {
-        end(id, Fate.NOT_EXECUTED);
+        end(id, Status.NOT_EXECUTED);
     }
 
-    private Call end(String id, Fate fate) {
+    private Call end(String id, Status status) {
         Call call = calls.get(id);
-        if (call == null || call.fate != Fate.OPEN) {
+        if (call == null || call.status != Status.OPEN) {
             throw new IllegalStateException(id + " completed twice, or was never called");
         }
-        call.fate = fate;
+        call.status = status;
         return call;
     }
 
@@ -91,7 +91,7 @@ public final class CallsExactlyOnce {
     /** How many calls were acknowledged. */
     public long size() {
         return calls.values().stream()
-                .filter(call -> call.fate == Fate.ACKNOWLEDGED)
+                .filter(call -> call.status == Status.ACKNOWLEDGED)
                 .count();
     }
 
@@ -141,7 +141,7 @@ public final class CallsExactlyOnce {
             Call call = calls.get(id);
             if (!once.add(id)) {
                 return Optional.of("twice: " + id + " in " + list);
-            } else if (call == null || call.fate == Fate.NOT_EXECUTED) {
+            } else if (call == null || call.status == Status.NOT_EXECUTED) {
                 return Optional.of("executed: " + id + ", although the caller was told that it was not");
             }
         }
@@ -152,7 +152,7 @@ public final class CallsExactlyOnce {
         for (Map.Entry<String, Call> each : calls.entrySet()) {
             Call call = each.getValue();
             List<String> list = truth.getOrDefault(call.told.lineage(), List.of());
-            if (call.fate == Fate.ACKNOWLEDGED
+            if (call.status == Status.ACKNOWLEDGED
                     && list.size() >= call.told.place()
                     && !list.get(call.told.place() - 1).equals(call.told.as())) {
                 return Optional.of("misplaced: " + call.told + " was acknowledged, where "

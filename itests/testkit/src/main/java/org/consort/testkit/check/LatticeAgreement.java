@@ -22,7 +22,7 @@ public final class LatticeAgreement {
 
     private final Map<String, Long> proposed = new TreeMap<>();
     private final Set<Map<String, Long>> learned = new LinkedHashSet<>();
-    private Optional<String> invented = Optional.empty();
+    private Optional<String> validityViolation = Optional.empty();
 
     /** Records a proposal. */
     public void proposed(Map<String, Long> value) {
@@ -31,8 +31,8 @@ public final class LatticeAgreement {
 
     /** Records a value that a member has learned. */
     public void learned(String who, Map<String, Long> value) {
-        if (invented.isEmpty() && !contains(proposed, value)) {
-            invented = Optional.of(who + " learned " + value + ", but the proposals were only " + proposed);
+        if (validityViolation.isEmpty() && !contains(proposed, value)) {
+            validityViolation = Optional.of(who + " learned " + value + ", but the proposals were only " + proposed);
         }
         learned.add(Map.copyOf(value));
     }
@@ -63,6 +63,6 @@ public final class LatticeAgreement {
                 return Optional.of(chain.get(i - 1) + " and " + chain.get(i) + " were both learned");
             }
         }
-        return invented;
+        return validityViolation;
     }
 }

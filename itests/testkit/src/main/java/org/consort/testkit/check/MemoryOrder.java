@@ -43,7 +43,7 @@ public final class MemoryOrder {
 
     private final List<Operation> operations = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
-    private final Map<String, NavigableMap<Long, Long>> truth = new TreeMap<>();
+    private final Map<String, NavigableMap<Long, Long>> writesByCell = new TreeMap<>();
     private Optional<String> conflict = Optional.empty();
 
     /** Records the writes of an entry, as reported by a watch or a response. */
@@ -84,18 +84,18 @@ public final class MemoryOrder {
     /** Returns a description of the first violation, or empty if there is none. */
     public Optional<String> violation() {
         return conflict.or(() -> operations.stream()
-                        .map(this::misread)
+                        .map(this::readViolation)
                         .flatMap(Optional::stream)
                         .findFirst())
-                .or(this::againstTime)
-                .or(this::goneBack);
+                .or(this::realTimeViolation)
+                .or(this::monotonicityViolation);
     }
 
     private NavigableMap<Long, Long> versions(String cell) {
-        return truth.computeIfAbsent(cell, c -> new TreeMap<>());
+        return writesByCell.computeIfAbsent(cell, c -> new TreeMap<>());
     }
 
-    private Optional<String> misread(Operation operation) {
+    private Optional<String> readViolation(Operation operation) {
         long upTo = operation.entry() ? operation.index() - 1 : operation.index();
         for (Map.Entry<String, Long> read : operation.reads().entrySet()) {
             NavigableMap<Long, Long> versions = versions(read.getKey());
@@ -115,7 +115,7 @@ public final class MemoryOrder {
     }
 
     /** In the order of the calls: no operation stands before one that was answered before it was called. */
-    private Optional<String> againstTime() {
+    private Optional<String> realTimeViolation() {
         List<Operation> byCall = new ArrayList<>(operations);
         byCall.sort(Comparator.comparingLong(Operation::called));
         List<Operation> byEnd = new ArrayList<>(operations);
@@ -136,7 +136,7 @@ public final class MemoryOrder {
     }
 
     /** Puts each session at the earliest place where it can be, after each of its steps. */
-    private Optional<String> goneBack() {
+    private Optional<String> monotonicityViolation() {
         Map<String, Long> places = new HashMap<>();
         for (Step step : steps) {
             long place = places.getOrDefault(step.session(), 0L);

@@ -68,12 +68,12 @@ public final class StrictSerializability {
             }
         }
         for (Operation operation : operations) {
-            Optional<String> wrong = misread(operation);
+            Optional<String> wrong = readViolation(operation);
             if (wrong.isPresent()) {
                 return wrong;
             }
         }
-        return againstTime();
+        return realTimeViolation();
     }
 
     private Optional<String> learn(Operation operation) {
@@ -102,7 +102,7 @@ public final class StrictSerializability {
                         by + ": " + key + " has two values at revision " + revision + ": " + other + " and " + value);
     }
 
-    private Optional<String> misread(Operation operation) {
+    private Optional<String> readViolation(Operation operation) {
         long upTo = operation.entry() ? operation.index() - 1 : operation.index();
         for (Access read : operation.reads()) {
             Map.Entry<Long, String> due =
@@ -117,7 +117,7 @@ public final class StrictSerializability {
     }
 
     /** In the order of the calls: no operation stands before one that was answered before it was called. */
-    private Optional<String> againstTime() {
+    private Optional<String> realTimeViolation() {
         List<Operation> byCall = new ArrayList<>(operations);
         byCall.sort(Comparator.comparingLong(Operation::called));
         List<Operation> byEnd = new ArrayList<>(operations);

@@ -15,7 +15,7 @@ public final class WatchCompleteness {
     /** The notifications of one listener. */
     public static final class Listener {
         private final String name;
-        private final List<Heard> all = new ArrayList<>();
+        private final List<Notification> all = new ArrayList<>();
 
         private Listener(String name) {
             this.name = name;
@@ -23,20 +23,20 @@ public final class WatchCompleteness {
 
         /** Records a notification of a write. */
         public void changed(long revision, String what) {
-            all.add(new Heard(revision, revision, what));
+            all.add(new Notification(revision, revision, what));
         }
 
         /** Records a notification that the listener missed the revisions after {@code after}, up to and including {@code to}. */
         public void compacted(long after, long to) {
-            all.add(new Heard(after + 1, to, ""));
+            all.add(new Notification(after + 1, to, ""));
         }
     }
 
     /** A write; or a gap, if it says nothing. */
-    private record Heard(long from, long to, String what) {}
+    private record Notification(long from, long to, String what) {}
 
     private final List<Listener> listeners = new ArrayList<>();
-    private final Map<Long, String> truth = new TreeMap<>();
+    private final Map<Long, String> writesByRevision = new TreeMap<>();
 
     /** Adds a listener. It is checked from its first notification on. */
     public Listener listener(String name) {
@@ -47,7 +47,7 @@ public final class WatchCompleteness {
 
     /** Records an acknowledged write, whether or not a listener was notified of it. */
     public void wrote(long revision, String what) {
-        truth.put(revision, what);
+        writesByRevision.put(revision, what);
     }
 
     /** How many notifications there were. */
@@ -58,10 +58,10 @@ public final class WatchCompleteness {
     /** Returns a description of the first violation, or empty if there is none. */
     public Optional<String> violation() {
         for (Listener listener : listeners) {
-            for (Heard heard : listener.all) {
-                String other = heard.what().isEmpty() ? null : truth.putIfAbsent(heard.from(), heard.what());
-                if (other != null && !other.equals(heard.what())) {
-                    return Optional.of(listener.name + " was notified of " + heard + ", but the change was " + other);
+            for (Notification notification : listener.all) {
+                String other = notification.what().isEmpty() ? null : writesByRevision.putIfAbsent(notification.from(), notification.what());
+                if (other != null && !other.equals(notification.what())) {
+                    return Optional.of(listener.name + " was notified of " + notification + ", but the change was " + other);
                 }
             }
         }
@@ -70,17 +70,17 @@ public final class WatchCompleteness {
 
     private Optional<String> missed(Listener listener) {
         long last = -1;
-        for (Heard heard : listener.all) {
-            if (last >= 0 && !heard.what().isEmpty() && heard.from() <= last) {
-                return Optional.of(listener.name + " was notified of " + heard + " after " + last);
+        for (Notification notification : listener.all) {
+            if (last >= 0 && !notification.what().isEmpty() && notification.from() <= last) {
+                return Optional.of(listener.name + " was notified of " + notification + " after " + last);
             }
-            for (long due : truth.keySet()) {
-                if (last >= 0 && due > last && due < heard.from()) {
-                    return Optional.of(listener.name + " was not notified of " + due + ", " + truth.get(due)
-                            + ": it saw " + last + ", then " + heard);
+            for (long due : writesByRevision.keySet()) {
+                if (last >= 0 && due > last && due < notification.from()) {
+                    return Optional.of(listener.name + " was not notified of " + due + ", " + writesByRevision.get(due)
+                            + ": it saw " + last + ", then " + notification);
                 }
             }
-            last = heard.to();
+            last = notification.to();
         }
         return Optional.empty();
     }

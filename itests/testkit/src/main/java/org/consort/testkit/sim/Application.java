@@ -104,7 +104,7 @@ public interface Application {
 
         /** Kills this process, unless all faults have ended. */
         public void kill(long restartMillis) {
-            injector.strike(new Fault.Kill(name(), false, Fault.DiskFate.KEPT, restartMillis));
+            injector.inject(new Fault.Kill(name(), false, Fault.DiskFate.KEPT, restartMillis));
         }
 
         /** Adds a line to the trace, if there is one. */

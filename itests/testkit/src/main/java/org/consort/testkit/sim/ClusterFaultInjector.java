@@ -23,18 +23,18 @@ final class ClusterFaultInjector {
         this.sim = sim;
     }
 
-    void strike(Fault fault) {
+    void inject(Fault fault) {
         if (fault instanceof Fault.Crash f) {
             crash(f.who(), f.evident(), f.restartMillis());
         } else if (fault instanceof Fault.CrashAtSend f) {
             with(f.who(), n -> n.process().atSend(f.sends(), f.before(), () -> crash(f.who(), f.evident(), 400)));
         } else if (fault instanceof Fault.Pause f) {
             with(f.who(), n -> n.process().pause(f.millis() * VirtualClock.MILLI));
-            sim.doubtAll();
+            sim.allowFalseSuspicion();
         } else if (fault instanceof Fault.Slow f) {
             with(f.who(), n -> n.process().slow(f.burstMicros() * 1_000));
             later(f.millis(), () -> with(f.who(), n -> n.process().slow(0)));
-            sim.doubtAll();
+            sim.allowFalseSuspicion();
         } else if (fault instanceof Fault.FalseSuspicion f) {
             cut(f.whom(), f.who(), SUSPICION_MILLIS + f.millis());
         } else if (fault instanceof Fault.FalseEvidence f) {
@@ -43,21 +43,21 @@ final class ClusterFaultInjector {
             with(f.who(), n -> with(f.whom(), t -> proveStale(n, t)));
         } else if (fault instanceof Fault.ClockJump f) {
             with(f.who(), n -> n.process().jumpClock(f.millis() * VirtualClock.MILLI));
-            sim.doubtAll();
+            sim.allowFalseSuspicion();
         } else if (fault instanceof Fault.ClockSetBack f) {
             sim.context().setClockBack(f.who(), f.millis());
         } else if (fault instanceof Fault.Join f) {
             sim.start(f.who());
         } else if (fault instanceof Fault.Restack f) {
-            with(f.who(), n -> n.restack(f.stack()));
+            with(f.who(), n -> n.changeStack(f.stack()));
         } else if (fault instanceof Fault.Force f) {
             with(f.who(), n -> n.force(f.stack(), f.how()));
         } else if (fault instanceof Fault.Replace f) {
             with(f.who(), n -> repairs.add(n.replace(f.part(), f.awayMillis() * VirtualClock.MILLI)));
         } else if (fault instanceof Fault.Leave f) {
             with(f.who(), this::leave);
-        } else if (!strikeDisk(fault)) {
-            strikeNetwork(fault);
+        } else if (!injectDiskFault(fault)) {
+            injectNetworkFault(fault);
         }
     }
 
@@ -68,20 +68,20 @@ final class ClusterFaultInjector {
     /** Closes a port that neither node uses. On a transport that one of them is about to move to, it would be false evidence. */
     private void proveStale(SimNode to, SimNode dead) {
         to.process().channels().forEach(channel -> {
-            if (hasNoBusiness(to, channel.path()) && hasNoBusiness(dead, channel.path())) {
+            if (isUnusedBy(to, channel.path()) && isUnusedBy(dead, channel.path())) {
                 channel.prove(dead.self(), CrashEvidence.PORT_CLOSED);
             }
         });
     }
 
-    private boolean hasNoBusiness(SimNode node, String path) {
+    private boolean isUnusedBy(SimNode node, String path) {
         boolean follows = sim.alive().stream()
                 .anyMatch(other -> other.isOver(path)
                         && other.group().epoch() > node.group().epoch());
         return !node.isOver(path) && !follows && !sim.isMigrationTarget(path);
     }
 
-    private boolean strikeDisk(Fault fault) {
+    private boolean injectDiskFault(Fault fault) {
         if (fault instanceof Fault.KillAll f) {
             killAll(f);
         } else if (fault instanceof Fault.CrashMinority f) {
@@ -95,7 +95,7 @@ final class ClusterFaultInjector {
         } else if (fault instanceof Fault.Kill f) {
             with(f.who(), node -> kill(node, f.power(), !f.power(), f.restartMillis()));
             damage(f.who(), f.disk(), Optional.empty());
-            sim.doubtAll();
+            sim.allowFalseSuspicion();
         } else if (fault instanceof Fault.DiskImage f) {
             sim.disk(f.who()).takeImage();
         } else if (fault instanceof Fault.DiskFull f) {
@@ -200,8 +200,8 @@ final class ClusterFaultInjector {
         over = true;
         sim.context().network.healAll();
         sim.context().processes().forEach(process -> {
-            process.reveal();
-            process.hurry();
+            process.refuseConnections();
+            process.restoreSpeed();
         });
         sim.alive().forEach(n -> {
             n.stopSubmitting();
@@ -211,7 +211,7 @@ final class ClusterFaultInjector {
         repairs.forEach(Runnable::run);
     }
 
-    private void strikeNetwork(Fault fault) {
+    private void injectNetworkFault(Fault fault) {
         SimNetwork network = sim.context().network;
         if (fault instanceof Fault.Cut f) {
             cut(f.from(), f.to(), f.millis());
@@ -230,13 +230,13 @@ final class ClusterFaultInjector {
         } else if (fault instanceof Fault.Throttle f) {
             network.throttle(f.who(), f.bytesPerSecond());
             later(f.millis(), () -> network.throttle(f.who(), Long.MAX_VALUE));
-            sim.doubtAll();
+            sim.allowFalseSuspicion();
         } else if (fault instanceof Fault.Break f) {
-            network.forPath(f.from(), f.to()).forEach(link -> link.snap("broken on purpose"));
+            network.forPath(f.from(), f.to()).forEach(link -> link.breakLink("broken on purpose"));
         } else if (fault instanceof Fault.Full f) {
-            network.forPath(f.from(), f.to()).forEach(link -> link.room(f.room()));
-            later(f.millis(), () -> network.forPath(f.from(), f.to()).forEach(link -> link.room(1 << 20)));
-            sim.doubtAll();
+            network.forPath(f.from(), f.to()).forEach(link -> link.capacity(f.room()));
+            later(f.millis(), () -> network.forPath(f.from(), f.to()).forEach(link -> link.capacity(1 << 20)));
+            sim.allowFalseSuspicion();
         }
     }
 
@@ -244,7 +244,7 @@ final class ClusterFaultInjector {
         Set<String> firewalled = sim.context().network.firewalled();
         firewalled.add(f.who());
         later(f.millis(), () -> firewalled.remove(f.who()));
-        strikeNetwork(new Fault.Split(Set.of(f.who()), f.millis()));
+        injectNetworkFault(new Fault.Split(Set.of(f.who()), f.millis()));
         with(
                 f.who(),
                 node -> sim.alive().stream().filter(other -> other != node).forEach(other -> {
@@ -256,7 +256,7 @@ final class ClusterFaultInjector {
     private void cut(String from, String to, long millis) {
         sim.context().network.cut(from, to);
         later(millis, () -> sim.context().network.heal(from, to));
-        sim.doubtAll();
+        sim.allowFalseSuspicion();
     }
 
     /** Crashes a node, unless it would be the last one with the group's state: losing that is no fault of the protocol. */
@@ -266,7 +266,7 @@ final class ClusterFaultInjector {
             return;
         }
         with(who, node -> {
-            if (over || othersThatCarryOn(node) == 0) {
+            if (over || othersWithState(node) == 0) {
                 return;
             }
             boolean left = node.isLeaving();
@@ -294,13 +294,13 @@ final class ClusterFaultInjector {
     }
 
     private void leave(SimNode node) {
-        if (othersThatCarryOn(node) > 0) {
+        if (othersWithState(node) > 0) {
             node.leave();
         }
     }
 
     /** Other members that have all that this node has, or may continue without it; not those that it has left behind. */
-    private long othersThatCarryOn(SimNode node) {
+    private long othersWithState(SimNode node) {
         return sim.alive().stream()
                 .filter(n -> n != node && n.isActive() && !n.isLeaving() && !hasLeftBehind(node, n))
                 .count();

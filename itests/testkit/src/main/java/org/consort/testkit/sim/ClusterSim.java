@@ -38,10 +38,10 @@ public final class ClusterSim {
     private static final long FOUNDING_NANOS = 20_000 * VirtualClock.MILLI;
     private static final long SETTLE_NANOS = 60_000 * VirtualClock.MILLI;
     private static final long GRACE_NANOS = 400 * VirtualClock.MILLI;
-    private static final long LOOKED_NANOS = 1_000 * VirtualClock.MILLI;
+    private static final long DISCOVERY_NANOS = 1_000 * VirtualClock.MILLI;
     private static final long STEP_NANOS = 10 * VirtualClock.MILLI;
     private static final int TRACE_LINES = Integer.getInteger("consort.trace", 120);
-    static final int MOST_NODES = 9;
+    static final int MAX_NODES = 9;
 
     /** The seeds that each node is configured with. */
     public enum SeedLists {
@@ -146,7 +146,7 @@ public final class ClusterSim {
     private final Path files;
     private final Map<String, SimNode> nodes = new LinkedHashMap<>();
     private final Set<String> wiped = new HashSet<>();
-    private final Map<String, Integer> aims = new HashMap<>();
+    private final Map<String, Integer> migrationTargets = new HashMap<>();
     private final Map<String, SimDisk> disks = new LinkedHashMap<>();
     private final Set<MemberId> ended = new HashSet<>();
     private final Map<MemberId, View> views = new LinkedHashMap<>();
@@ -217,20 +217,20 @@ public final class ClusterSim {
         }
         boolean founded = until(FOUNDING_NANOS, () -> nodes.size() == schedule.members() && quiescence.isAtRest());
         if (!founded) {
-            fail("the group was not founded: " + quiescence.standing());
+            fail("the group was not founded: " + quiescence.describe());
             return result();
         }
         application.founded(context.clock);
         long begin = context.clock.nowNanos();
         long end = begin + schedule.load().millis() * VirtualClock.MILLI;
         nodes.values().forEach(node -> {
-            node.talk(end);
+            node.generateLoad(end);
             node.read(end);
         });
         schedule.faults()
                 .forEach(timed -> context.clock.at(begin + timed.atMillis() * VirtualClock.MILLI, () -> {
                     context.trace.add(context.clock.nowNanos(), () -> "*** " + timed.fault());
-                    injector.strike(timed.fault());
+                    injector.inject(timed.fault());
                 }));
         long last = schedule.faults().stream()
                 .mapToLong(Schedule.Timed::atMillis)
@@ -254,7 +254,7 @@ public final class ClusterSim {
         for (SimNode node : lost ? List.<SimNode>of() : alive()) {
             Event.Rest calmly = quiescence.isBlocked() ? Event.Rest.BLOCKED : Event.Rest.SETTLED;
             Event.Rest rest = quiescence.isAtRest() ? calmly : Event.Rest.RESTLESS;
-            history.add(new Event.Stood(node.self(), rest, quiescence.standing()));
+            history.add(new Event.Stood(node.self(), rest, quiescence.describe()));
         }
     }
 
@@ -269,9 +269,9 @@ public final class ClusterSim {
     private boolean until(long nanos, BooleanSupplier condition) {
         while (context.clock.nowNanos() < nanos && failure.isEmpty() && !condition.getAsBoolean()) {
             context.clock.runUntil(Math.min(nanos, context.clock.nowNanos() + STEP_NANOS));
-            nodes.values().forEach(SimNode::look);
+            nodes.values().forEach(SimNode::checkIncarnation);
             if (context.clock.isSpent()) {
-                fail("too many steps, probably a livelock between nodes; " + quiescence.standing());
+                fail("too many steps, probably a livelock between nodes; " + quiescence.describe());
             }
         }
         return condition.getAsBoolean();
@@ -311,13 +311,13 @@ public final class ClusterSim {
     }
 
     /** Notes that a change to this transport is proposed, or is over. */
-    void aim(String transport, boolean under) {
-        aims.merge(transport, under ? 1 : -1, Integer::sum);
+    void setMigrationTarget(String transport, boolean under) {
+        migrationTargets.merge(transport, under ? 1 : -1, Integer::sum);
     }
 
     /** Whether a member has proposed to move to this transport, and has no outcome yet. */
     boolean isMigrationTarget(String transport) {
-        return aims.getOrDefault(transport, 0) > 0;
+        return migrationTargets.getOrDefault(transport, 0) > 0;
     }
 
     /** All processes that run, members or not. */
@@ -391,7 +391,7 @@ public final class ClusterSim {
     void crash(SimNode node, boolean evident) {
         node.process().kill(evident);
         if (!evident) {
-            quiescence.liveness().doubt();
+            quiescence.liveness().allowFalseSuspicion();
         }
         end(node.self(), Event.How.CRASHED, List.of());
         end(node.group().self(), Event.How.CRASHED, List.of());
@@ -412,8 +412,8 @@ public final class ClusterSim {
     }
 
     /** From here on, any member may be believed dead. */
-    void doubtAll() {
-        quiescence.liveness().doubt();
+    void allowFalseSuspicion() {
+        quiescence.liveness().allowFalseSuspicion();
     }
 
     /** Whether it was recorded that this member is in this view. */
@@ -456,11 +456,11 @@ public final class ClusterSim {
     }
 
     private void foundedAgain(MemberId founder) {
-        long looked = context.clock.nowNanos() - LOOKED_NANOS;
+        long looked = context.clock.nowNanos() - DISCOVERY_NANOS;
         boolean isPromised = plan.durable() && LivenessCheck.isPromised(history);
         if (isPromised
                 || !AcknowledgedSurvives.permitsLoss(history)
-                || alive().stream().anyMatch(n -> n.keeps(founder, looked))) {
+                || alive().stream().anyMatch(n -> n.hasReachableState(founder, looked))) {
             fail("the group was founded twice, the second time by " + founder);
         }
         lost = true;

@@ -28,7 +28,7 @@ final class LivenessCheck {
     /** Died, and their files were lost or replaced. */
     private final Set<MemberId> withoutFiles = new HashSet<>();
 
-    private boolean doubted;
+    private boolean maySuspectFalsely;
     private boolean dissolved;
 
     LivenessCheck(Schedule schedule, Optional<SurvivalPolicy> survival) {
@@ -37,8 +37,8 @@ final class LivenessCheck {
     }
 
     /** From now on suspicion may be wrong, or right without proof. */
-    void doubt() {
-        doubted = true;
+    void allowFalseSuspicion() {
+        maySuspectFalsely = true;
     }
 
     /** The files of a node that does not run were lost or replaced. */
@@ -71,7 +71,7 @@ final class LivenessCheck {
     boolean isDissolved(List<SimNode> alive) {
         boolean abandoned = schedule.faults().stream().anyMatch(timed -> timed.fault() instanceof Fault.Replace)
                 && alive.stream().noneMatch(node -> node.group().self().name().equals(RandomSchedules.name(0)));
-        return (dissolved && doubted || abandoned) && alive.stream().noneMatch(SimNode::isActive);
+        return (dissolved && maySuspectFalsely || abandoned) && alive.stream().noneMatch(SimNode::isActive);
     }
 
     /** No member continues, and the remaining members of the newest view may not. */

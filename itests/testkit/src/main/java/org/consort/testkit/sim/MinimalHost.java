@@ -104,7 +104,7 @@ final class MinimalHost implements ProtocolContext, SimEndpoint {
         return view.isPresent() && ended.isEmpty();
     }
 
-    String standing() {
+    String describe() {
         return (view.isEmpty()
                         ? "joining"
                         : "in " + view.get().number() + view.get().members()) + " next=" + nextIndex
@@ -242,11 +242,11 @@ final class MinimalHost implements ProtocolContext, SimEndpoint {
     /** A timer that was postponed wakes nobody: its burst would set another one, and so their number would never shrink. */
     private void wake(long alarm) {
         if (alarm == alarms) {
-            simThread.post(() -> ring(alarm));
+            simThread.post(() -> onTimer(alarm));
         }
     }
 
-    private void ring(long alarm) {
+    private void onTimer(long alarm) {
         if (alarm == alarms) {
             armedAt = Long.MAX_VALUE;
             call("deadline", () -> machine.deadline(now()));

@@ -84,8 +84,8 @@ public final class Payloads {
     }
 
     /** One piece of padding, or less. Its first byte depends on the submission. */
-    private static ByteBuffer padding(SubmissionTag tag, int mostBytes) {
+    private static ByteBuffer padding(SubmissionTag tag, int maxBytes) {
         long first = tag.number() * 31 + tag.origin().incarnation();
-        return ByteBuffer.wrap(PADDING, Math.floorMod(first * INVERSE, PERIOD), Math.min(mostBytes, PIECE));
+        return ByteBuffer.wrap(PADDING, Math.floorMod(first * INVERSE, PERIOD), Math.min(maxBytes, PIECE));
     }
 }

@@ -14,7 +14,7 @@ final class ProtocolFaultInjector {
         this.processes = processes;
     }
 
-    void strike(Fault fault) {
+    void inject(Fault fault) {
         if (fault instanceof Fault.Crash f) {
             crash(f);
         } else if (fault instanceof Fault.CrashAtSend f) {
@@ -35,24 +35,24 @@ final class ProtocolFaultInjector {
         } else if (fault instanceof Fault.Leave f) {
             with(f.who(), processes::leave);
         } else {
-            strikeNetwork(fault);
+            injectNetworkFault(fault);
         }
     }
 
     /** Ends every fault. */
     void stop() {
         over = true;
-        processes.calm();
+        processes.endFaults();
         sim.network().healAll();
         processes.hosts().forEach(host -> {
             host.simThread().hurry();
             host.submitter.stopSubmitting();
             host.crashAtSend(Long.MAX_VALUE / 2, true);
-            host.detector().calm();
+            host.detector().clearForcedSuspicions();
         });
     }
 
-    private void strikeNetwork(Fault fault) {
+    private void injectNetworkFault(Fault fault) {
         SimNetwork network = sim.network();
         if (fault instanceof Fault.Cut f) {
             cut(f.from(), f.to(), f.millis());
@@ -66,10 +66,10 @@ final class ProtocolFaultInjector {
                 }
             }
         } else if (fault instanceof Fault.Break f) {
-            network.forPath(f.from(), f.to()).forEach(link -> link.snap("broken on purpose"));
+            network.forPath(f.from(), f.to()).forEach(link -> link.breakLink("broken on purpose"));
         } else if (fault instanceof Fault.Full f) {
-            network.forPath(f.from(), f.to()).forEach(link -> link.room(f.room()));
-            later(f.millis(), () -> network.forPath(f.from(), f.to()).forEach(link -> link.room(1 << 20)));
+            network.forPath(f.from(), f.to()).forEach(link -> link.capacity(f.room()));
+            later(f.millis(), () -> network.forPath(f.from(), f.to()).forEach(link -> link.capacity(1 << 20)));
         }
     }
 

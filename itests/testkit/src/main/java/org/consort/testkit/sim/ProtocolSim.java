@@ -132,7 +132,7 @@ public final class ProtocolSim {
     /** Injects a fault now. */
     public void strike(Fault fault) {
         trace(() -> "*** " + fault);
-        injector.strike(fault);
+        injector.inject(fault);
     }
 
     /** Ends all faults, waits for the group to settle, and checks every property. */
@@ -162,7 +162,7 @@ public final class ProtocolSim {
 
     /** Submits a message at a node, which must be a member. */
     public org.consort.testkit.check.SubmissionTag submit(String name, org.consort.Delivery level) {
-        return processes.host(name).orElseThrow().submitter.say(level);
+        return processes.host(name).orElseThrow().submitter.enqueue(level);
     }
 
     /** The view that a node is in, empty if it is in none. */
@@ -295,7 +295,7 @@ public final class ProtocolSim {
     }
 
     /** True if what a peer says reaches a process now. */
-    boolean hears(MemberId self, MemberId peer) {
+    boolean canReceiveFrom(MemberId self, MemberId peer) {
         return processes
                         .host(peer.name())
                         .filter(h -> h.id().equals(peer) && !h.simThread().isBusy())
@@ -323,7 +323,7 @@ public final class ProtocolSim {
 
     List<View> membersThatReach(MemberId self) {
         return members().stream()
-                .filter(m -> hears(self, m.id()) && !network.isCut(self, m.id()))
+                .filter(m -> canReceiveFrom(self, m.id()) && !network.isCut(self, m.id()))
                 .map(m -> m.view().orElseThrow())
                 .toList();
     }

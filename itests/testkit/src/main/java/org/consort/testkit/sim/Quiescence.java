@@ -78,7 +78,7 @@ final class Quiescence {
     }
 
     /** The status of each node, as text. */
-    String standing() {
+    String describe() {
         StringBuilder all = new StringBuilder();
         for (SimNode node : sim.alive()) {
             Group group = node.group();
@@ -87,7 +87,7 @@ final class Quiescence {
                     .append(group.state())
                     .append(" open=")
                     .append(node.open());
-            all.append(node.isActive() ? " " + node.recorder().standing() : "")
+            all.append(node.isActive() ? " " + node.recorder().describe() : "")
                     .append(" \"")
                     .append(group.stateDetail());
             all.append("\"; ");

@@ -11,7 +11,7 @@ import org.consort.View;
 /** Generates a schedule from a seed: how many members, which policy, which network conditions, which load, and which faults. */
 public final class RandomSchedules {
 
-    private static final int MOST_MEMBERS = 7;
+    private static final int MAX_MEMBERS = 7;
     private static final int LETTERS = 26;
 
     private final SeededRandom random;
@@ -35,7 +35,7 @@ public final class RandomSchedules {
     }
 
     private Schedule draw(long seed) {
-        int members = random.chance(0.5) ? 3 : (int) random.between(1, MOST_MEMBERS);
+        int members = random.chance(0.5) ? 3 : (int) random.between(1, MAX_MEMBERS);
         for (int i = 0; i < members; i++) {
             names.add(name(i));
         }
@@ -94,7 +94,7 @@ public final class RandomSchedules {
     }
 
     private Fault joiner() {
-        if (names.size() < MOST_MEMBERS + 1) {
+        if (names.size() < MAX_MEMBERS + 1) {
             names.add(name(names.size()));
         }
         return new Fault.Join(names.get(names.size() - 1));

@@ -129,7 +129,7 @@ final class RecordingModel implements StateMachine {
         return view;
     }
 
-    String standing() {
+    String describe() {
         return "view " + view.map(v -> v.number() + "" + v.members()).orElse("none") + " last=" + lastIndex
                 + " entries=" + entries;
     }

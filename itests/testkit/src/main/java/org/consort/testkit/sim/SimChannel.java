@@ -24,7 +24,7 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
     /** An outgoing link: the peer, its address, and whether it was ever up since the peer last said goodbye. */
     private static final class Link {
         final String address;
-        boolean stood;
+        boolean wasConnected;
         boolean complained;
         boolean succeeded;
 
@@ -116,7 +116,7 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
 
     @Override
     public void cut(MemberId peer, String why) {
-        context.network.linkFrom(this, peer).ifPresent(link -> link.snap(why));
+        context.network.linkFrom(this, peer).ifPresent(link -> link.breakLink(why));
     }
 
     @Override
@@ -167,7 +167,7 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
     private void goodbye(MemberId peer) {
         Link link = links.get(peer);
         if (link != null) {
-            link.stood = false;
+            link.wasConnected = false;
         }
     }
 
@@ -195,8 +195,8 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
         boolean replaced = refusal.get() == ConnectFailure.OTHER_MEMBER
                 && channelAt(link.address).orElseThrow().id().succeeds(peer);
         // A later incarnation proves that the earlier one ended, even after a goodbye.
-        if (link.stood && closed || replaced && !link.succeeded) {
-            link.stood = false;
+        if (link.wasConnected && closed || replaced && !link.succeeded) {
+            link.wasConnected = false;
             link.succeeded = replaced;
             prove(peer, closed ? CrashEvidence.PORT_CLOSED : CrashEvidence.NEW_INCARNATION);
         }
@@ -366,7 +366,7 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
     public void linkUp(MemberId peer) {
         Link link = links.get(peer);
         if (link != null) {
-            link.stood = true;
+            link.wasConnected = true;
             context.trace.add(context.clock.nowNanos(), () -> id() + " has a link to " + peer);
             ifOpen(() -> handler.linkUp(peer));
         }

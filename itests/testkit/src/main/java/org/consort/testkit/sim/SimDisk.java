@@ -59,7 +59,7 @@ final class SimDisk implements Disk {
     private boolean locked;
     private boolean full;
     private int failures;
-    private boolean spoilt;
+    private boolean isDamaged;
     private Optional<Map<String, byte[]>> image = Optional.empty();
 
     /** @param directory has the real files that share this disk: spools and divergence files */
@@ -132,7 +132,7 @@ final class SimDisk implements Disk {
 
     /** Whether anything but its node has changed it since the directory was last moved away. */
     boolean isDamaged() {
-        return spoilt;
+        return isDamaged;
     }
 
     /** The power fails: what is not stable may be lost. */
@@ -169,7 +169,7 @@ final class SimDisk implements Disk {
                         file.stable = kept;
                     }
                 });
-        spoilt = true;
+        isDamaged = true;
     }
 
     /** Copies of all files, by name. */
@@ -198,7 +198,7 @@ final class SimDisk implements Disk {
         File file = random.pick(old);
         int at = random.below(Math.min(file.stable, file.lastWrite));
         file.bytes[at] ^= (byte) (1 << random.below(8));
-        spoilt = true;
+        isDamaged = true;
         return true;
     }
 
@@ -206,7 +206,7 @@ final class SimDisk implements Disk {
     void wipe() {
         files.clear();
         undo.clear();
-        spoilt = false;
+        isDamaged = false;
     }
 
     /** Somebody replaces the files by copies of those on another disk. */
@@ -222,7 +222,7 @@ final class SimDisk implements Disk {
             copy.stable = bytes.length;
             files.put(name, copy);
         });
-        spoilt = true;
+        isDamaged = true;
     }
 
     @Override

@@ -45,7 +45,7 @@ final class SimFailureDetector {
     }
 
     /** Ends all forced suspicions. */
-    void calm() {
+    void clearForcedSuspicions() {
         forcedUntil.clear();
     }
 
@@ -58,7 +58,7 @@ final class SimFailureDetector {
     }
 
     /** What a dead member has left behind shows whether it helped to continue without this one. */
-    private void judge(MemberId dead) {
+    private void checkDiedInContact(MemberId dead) {
         if (proven.contains(dead)
                 && !inContact.contains(dead)
                 && sim.diedInContact(dead, host.id(), host.view().orElseThrow())) {
@@ -82,7 +82,7 @@ final class SimFailureDetector {
         }
         for (Member member : host.view().orElseThrow().members()) {
             if (!member.id().equals(host.id()) && host.isMember()) {
-                look(member.id());
+                checkPeer(member.id());
             }
         }
         if (host.isMember() && isStale()) {
@@ -91,8 +91,8 @@ final class SimFailureDetector {
         host.simThread().postAfter(TICK_NANOS, this::tick);
     }
 
-    private void look(MemberId peer) {
-        boolean heard = sim.hears(host.id(), peer);
+    private void checkPeer(MemberId peer) {
+        boolean heard = sim.canReceiveFrom(host.id(), peer);
         if (heard || !heardAt.containsKey(peer)) {
             heardAt.put(peer, now());
         }
@@ -102,7 +102,7 @@ final class SimFailureDetector {
             host.simThread().post(() -> evidence(peer));
             return;
         }
-        judge(peer);
+        checkDiedInContact(peer);
         boolean forced = forcedUntil.getOrDefault(peer, 0L) > now();
         boolean suspect = forced || now() - heardAt.get(peer) > timeoutNanos;
         if (suspect && suspected.add(peer) || !suspect && suspected.remove(peer)) {
@@ -114,14 +114,14 @@ final class SimFailureDetector {
     /** True if a member that can be reached has long been in a later view without this process. */
     private boolean isStale() {
         View own = host.view().orElseThrow();
-        boolean beaten = sim.membersThatReach(host.id()).stream().anyMatch(view -> beats(view, own));
+        boolean beaten = sim.membersThatReach(host.id()).stream().anyMatch(view -> supersedes(view, own));
         if (!beaten) {
             freshAt = now();
         }
         return now() - freshAt > STALE_NANOS;
     }
 
-    private boolean beats(View other, View own) {
+    private boolean supersedes(View other, View own) {
         if (other.contains(host.id())) {
             return false;
         }

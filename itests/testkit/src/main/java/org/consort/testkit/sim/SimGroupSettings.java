@@ -49,7 +49,7 @@ final class SimGroupSettings {
             return contradictorySeeds(node, schedule.members(), random);
         }
         List<String> seeds = new ArrayList<>();
-        for (int i = 0; i < ClusterSim.MOST_NODES; i++) {
+        for (int i = 0; i < ClusterSim.MAX_NODES; i++) {
             if (i == 0 || plan.seeds() == ClusterSim.SeedLists.COMPLETE || random.chance(0.2)) {
                 seeds.add(SimContext.address(SimTransport.TYPE, RandomSchedules.name(i)));
             }

@@ -22,10 +22,10 @@ final class SimJoiner {
         this.sim = sim;
         this.host = host;
         this.random = sim.random().split();
-        again();
+        scheduleRetry();
     }
 
-    private void again() {
+    private void scheduleRetry() {
         host.simThread().postAfter(random.between(20, 120) * VirtualClock.MILLI, this::attempt);
     }
 
@@ -34,7 +34,7 @@ final class SimJoiner {
             return;
         }
         List<MinimalHost> reachable = sim.members().stream()
-                .filter(m -> sim.hears(host.id(), m.id()) && sim.hears(m.id(), host.id()))
+                .filter(m -> sim.canReceiveFrom(host.id(), m.id()) && sim.canReceiveFrom(m.id(), host.id()))
                 .toList();
         for (MinimalHost member : reachable) {
             if (member.viewWith(host.id()).isPresent()) {
@@ -52,7 +52,7 @@ final class SimJoiner {
         if (!reachable.isEmpty()) {
             ask(random.pick(reachable));
         }
-        again();
+        scheduleRetry();
     }
 
     /** As a node does whose sponsor has died or given it up. The others may have counted this process as a member. */

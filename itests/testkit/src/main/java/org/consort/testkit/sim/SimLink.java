@@ -19,29 +19,29 @@ final class SimLink {
     private final SimEndpoint from;
     private final SimEndpoint to;
     private final SeededRandom random;
-    private final ArrayDeque<FrameInFlight> flying = new ArrayDeque<>();
+    private final ArrayDeque<FrameInFlight> inFlight = new ArrayDeque<>();
     private boolean up;
     private boolean wanted = true;
     private boolean lossy;
-    private boolean choked;
+    private boolean wasFull;
     private long attempts;
     private long accepted = NONE;
     private long lastArrival;
-    private Optional<SimHandshake> shaken = Optional.empty();
-    private int room;
+    private Optional<SimHandshake> completedHandshake = Optional.empty();
+    private int capacity;
 
     SimLink(SimNetwork network, SimEndpoint from, SimEndpoint to, SeededRandom random) {
         this.network = network;
         this.from = from;
         this.to = to;
         this.random = random;
-        this.room = network.conditions().room();
+        this.capacity = network.conditions().room();
     }
 
     /** Dials until the link is up. */
     void dial() {
         long attempt = ++attempts;
-        network.clock().after(delay(), () -> knock(attempt));
+        network.clock().after(delay(), () -> connect(attempt));
     }
 
     boolean isUp() {
@@ -49,28 +49,28 @@ final class SimLink {
     }
 
     boolean isWritable() {
-        return up && flying.size() < room;
+        return up && inFlight.size() < capacity;
     }
 
     /** A link has room for this many frames from now on. */
-    void room(int frames) {
-        room = frames;
-        relieve();
+    void capacity(int frames) {
+        capacity = frames;
+        signalWritable();
     }
 
     Offer offer(Frame frame) {
         if (!up) {
             return Offer.UNREACHABLE;
         }
-        if (flying.size() >= room) {
-            choked = true;
+        if (inFlight.size() >= capacity) {
+            wasFull = true;
             return Offer.BUSY;
         }
         if (network.isCut(from.id(), to.id())) {
             lossy = true;
             return Offer.ACCEPTED;
         }
-        flying.add(wrap(frame));
+        inFlight.add(wrap(frame));
         lastArrival = Math.max(lastArrival, network.clock().nowNanos() + delay())
                 + network.transmissionNanos(to.id().name(), frame.length());
         long attempt = attempts;
@@ -79,9 +79,9 @@ final class SimLink {
     }
 
     /** Breaks the link now: what has not arrived is lost. */
-    void snap(String why) {
-        flying.forEach(network::done);
-        flying.clear();
+    void breakLink(String why) {
+        inFlight.forEach(network::done);
+        inFlight.clear();
         lossy = false;
         long broken = attempts++;
         if (up) {
@@ -107,7 +107,7 @@ final class SimLink {
         long attempt = attempts;
         network.clock().after(random.between(5, 300) * VirtualClock.MILLI, () -> {
             if (attempt == attempts && network.isCut(from.id(), to.id())) {
-                snap("no answer");
+                breakLink("no answer");
             }
         });
     }
@@ -115,7 +115,7 @@ final class SimLink {
     /** The path is whole again: what was lost on it breaks the link. */
     void healed() {
         if (lossy) {
-            snap("lost frames");
+            breakLink("lost frames");
         }
     }
 
@@ -130,21 +130,21 @@ final class SimLink {
             long attempt = attempts;
             network.clock().at(lastArrival, () -> {
                 if (attempt == attempts) {
-                    snap("process gone");
+                    breakLink("process gone");
                 }
             });
         } else {
-            snap("process gone");
+            breakLink("process gone");
         }
     }
 
     private void redial(long attempt) {
         if (wanted) {
-            network.clock().after(network.probeNanos() + delay(), () -> knock(attempt));
+            network.clock().after(network.probeNanos() + delay(), () -> connect(attempt));
         }
     }
 
-    private void knock(long attempt) {
+    private void connect(long attempt) {
         if (attempt != attempts || !wanted) {
             return;
         }
@@ -158,28 +158,28 @@ final class SimLink {
     private void accept(long attempt) {
         if (attempt == attempts && wanted) {
             try {
-                shaken = SimHandshake.of(from, to);
+                completedHandshake = SimHandshake.of(from, to);
             } catch (LinkAuthenticator.Denied e) {
                 redial(attempt);
                 return;
             }
-            network.incoming(this, from, to.id()).ifPresent(SimLink::giveWay);
+            network.incoming(this, from, to.id()).ifPresent(SimLink::dropAsReplaced);
             accepted = attempt;
-            shaken.ifPresent(handshake -> handshake.accepted().established(from.id()));
+            completedHandshake.ifPresent(handshake -> handshake.accepted().established(from.id()));
             to.inboundUp(from.id());
-            from.simThread().postAfter(delay(), () -> stand(attempt));
+            from.simThread().postAfter(delay(), () -> establish(attempt));
         }
     }
 
-    private void giveWay() {
+    private void dropAsReplaced() {
         drop(accepted, "replaced by a new link");
     }
 
-    private void stand(long attempt) {
+    private void establish(long attempt) {
         if (attempt == attempts && wanted) {
             up = true;
-            choked = false;
-            shaken.ifPresent(handshake -> handshake.dialled().established(to.id()));
+            wasFull = false;
+            completedHandshake.ifPresent(handshake -> handshake.dialled().established(to.id()));
             from.linkUp(to.id());
         }
     }
@@ -188,16 +188,16 @@ final class SimLink {
         if (attempt != attempts) {
             return;
         }
-        FrameInFlight frame = flying.remove();
+        FrameInFlight frame = inFlight.remove();
         if (to.simThread().isAlive()) {
             to.simThread().post(() -> to.arrived(from.id(), frame));
         }
-        relieve();
+        signalWritable();
     }
 
-    private void relieve() {
-        if (choked && isWritable()) {
-            choked = false;
+    private void signalWritable() {
+        if (wasFull && isWritable()) {
+            wasFull = false;
             from.simThread().post(() -> from.writable(to.id()));
         }
     }

@@ -62,7 +62,7 @@ final class SimModules implements ModuleRegistry {
             case TRANSPORT -> transport();
         };
         process.simThread(() -> {}).post(() -> update.begin(awayNanos));
-        return update::hurry;
+        return update::finishNow;
     }
 
     private ModuleUpdate<ModelFactory> model() {
@@ -94,7 +94,7 @@ final class SimModules implements ModuleRegistry {
         private final Consumer<M> add;
         private final Consumer<M> remove;
         private boolean away;
-        private boolean hurried;
+        private boolean skipsDelay;
 
         ModuleUpdate(M module, Consumer<M> add, Consumer<M> remove) {
             this.module = module;
@@ -111,27 +111,27 @@ final class SimModules implements ModuleRegistry {
                 if (module instanceof SimTransport) {
                     process.listen(false);
                 }
-                process.simThread(() -> {}).post(() -> went(may, awayNanos));
+                process.simThread(() -> {}).post(() -> onRemoved(may, awayNanos));
             });
         }
 
-        private void went(boolean may, long awayNanos) {
-            say(may ? " releases " : " can't release ");
+        private void onRemoved(boolean may, long awayNanos) {
+            trace(may ? " releases " : " can't release ");
             away = true;
-            process.simThread(() -> {}).postAfter(may && !hurried ? awayNanos : 0, this::bring);
+            process.simThread(() -> {}).postAfter(may && !skipsDelay ? awayNanos : 0, this::reinstall);
         }
 
-        void hurry() {
-            hurried = true;
-            process.simThread(() -> {}).post(this::bring);
+        void finishNow() {
+            skipsDelay = true;
+            process.simThread(() -> {}).post(this::reinstall);
         }
 
-        private void bring() {
+        private void reinstall() {
             if (!away || !process.runs()) {
                 return;
             }
             away = false;
-            say(" gets another version of ");
+            trace(" gets another version of ");
             add.accept(module);
             updating.remove(module);
             var unused = ConsortNode.moduleAdded(group.orElseThrow(), module).thenAccept(inPlace -> {
@@ -141,7 +141,7 @@ final class SimModules implements ModuleRegistry {
             });
         }
 
-        private void say(String what) {
+        private void trace(String what) {
             sim.context()
                     .trace
                     .add(

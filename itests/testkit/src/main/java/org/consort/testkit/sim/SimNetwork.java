@@ -154,7 +154,7 @@ final class SimNetwork {
             cuts.remove(path);
             forPath(path.from(), path.to()).forEach(SimLink::healed);
         }
-        List.copyOf(links.values()).forEach(link -> link.room(1 << 20));
+        List.copyOf(links.values()).forEach(link -> link.capacity(1 << 20));
     }
 
     List<SimLink> forPath(String from, String to) {

@@ -61,7 +61,7 @@ final class SimNode {
     }
 
     /** Whether this node has the group's state and could be reached since then, so that no other node should found the group. */
-    boolean keeps(MemberId founder, long sinceNanos) {
+    boolean hasReachableState(MemberId founder, long sinceNanos) {
         return !group.self().equals(founder)
                 && process.hasListenedSince(sinceNanos)
                 && (isActive() || group.state() == Group.State.BLOCKED);
@@ -101,17 +101,17 @@ final class SimNode {
     }
 
     /** Proposes another stack; like a submission, the proposal must have an outcome in the end. */
-    void restack(ProtocolStack stack) {
+    void changeStack(ProtocolStack stack) {
         if (!isActive()) {
             return;
         }
         open++;
         String path = pathOf(stack);
-        sim.aim(path, true);
+        sim.setMigrationTarget(path, true);
         process.simThread(() -> {})
                 .post(() -> Outcome.of(group.changeStack(stack)).thenAccept(outcome -> {
                     open--;
-                    sim.aim(path, false);
+                    sim.setMigrationTarget(path, false);
                     sim.context().trace.add(sim.context().clock.nowNanos(), () -> known + " " + stack + ": " + outcome);
                 }));
     }
@@ -161,7 +161,7 @@ final class SimNode {
     }
 
     /** Records whether the node has begun a new incarnation, or is out of the group. */
-    void look() {
+    void checkIncarnation() {
         boolean out = group.state() == Group.State.LEFT;
         if (!known.equals(group.self()) || out) {
             Event.How how = leaving && out ? Event.How.LEFT : Event.How.EXCLUDED;
@@ -234,13 +234,13 @@ final class SimNode {
     }
 
     /** Submits now and then until the load is over. */
-    void talk(long endNanos) {
+    void generateLoad(long endNanos) {
         Schedule.Load load = sim.schedule().load();
         long gap = random.between(0, 2 * load.gapMicros()) * 1_000;
         if (!silent && process.runs() && sim.context().clock.nowNanos() + gap < endNanos) {
             process.simThread(() -> {}).postAfter(gap, () -> {
-                say();
-                talk(endNanos);
+                submitOne();
+                generateLoad(endNanos);
             });
         }
     }
@@ -265,13 +265,13 @@ final class SimNode {
         long asked = sim.context().clock.nowNanos();
         sim.note(new Event.Asked(self, token));
         if (readRandom.chance(0.5)) {
-            Outcome.of(group.readPoint()).thenAccept(outcome -> seen(self, token, timed(true, asked, outcome)));
+            Outcome.of(group.readPoint()).thenAccept(outcome -> onReadOutcome(self, token, timed(true, asked, outcome)));
         } else {
-            recorder().context().readPoint(outcome -> seen(self, token, timed(true, asked, outcome)));
+            recorder().context().readPoint(outcome -> onReadOutcome(self, token, timed(true, asked, outcome)));
         }
     }
 
-    private void seen(MemberId self, long token, Outcome<Receipt> outcome) {
+    private void onReadOutcome(MemberId self, long token, Outcome<Receipt> outcome) {
         open--;
         if (process.runs()) {
             sim.note(
@@ -281,7 +281,7 @@ final class SimNode {
         }
     }
 
-    private void say() {
+    private void submitOne() {
         if (!isActive() || silent) {
             return;
         }

@@ -30,8 +30,8 @@ final class SimProcess {
     private final SimCrashReporter reporter;
     private State state = State.RUNNING;
     private boolean listens = true;
-    private long listenedAnewNanos = Long.MIN_VALUE;
-    private boolean hasty;
+    private long listeningSinceNanos = Long.MIN_VALUE;
+    private boolean isClosingTransport;
     private long clockLeadNanos;
     private long sends;
     private long diskNanos;
@@ -68,22 +68,22 @@ final class SimProcess {
     /** Opens its port, or closes it. */
     void listen(boolean now) {
         listens = now;
-        listenedAnewNanos = context.clock.nowNanos();
+        listeningSinceNanos = context.clock.nowNanos();
     }
 
     /** Whether its port was open all the time since then. */
     boolean hasListenedSince(long simNanos) {
-        return listens && listenedAnewNanos <= simNanos;
+        return listens && listeningSinceNanos <= simNanos;
     }
 
     /** True while its transport is about to close: not every peer may receive its goodbye. */
     boolean isClosingTransport() {
-        return hasty;
+        return isClosingTransport;
     }
 
     /** Its transport is about to close, or has opened. */
     void setClosingTransport(boolean now) {
-        hasty = now;
+        isClosingTransport = now;
     }
 
     State state() {
@@ -127,7 +127,7 @@ final class SimProcess {
         simThreads.forEach(simThread -> simThread.slow(nanosPerBurst));
     }
 
-    void hurry() {
+    void restoreSpeed() {
         diskNanos = 0;
         simThreads.forEach(SimThread::hurry);
     }
@@ -165,7 +165,7 @@ final class SimProcess {
     }
 
     /** From now on its port refuses, if it is dead. */
-    void reveal() {
+    void refuseConnections() {
         if (state == State.SILENT) {
             state = State.DEAD;
         }

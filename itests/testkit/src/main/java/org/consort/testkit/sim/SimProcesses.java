@@ -24,7 +24,7 @@ final class SimProcesses {
     private final Set<MemberId> known = new HashSet<>();
     private final Set<String> leaving = new HashSet<>();
     private final Set<String> returning = new HashSet<>();
-    private boolean calm;
+    private boolean haveFaultsEnded;
 
     SimProcesses(ProtocolSim sim) {
         this.sim = sim;
@@ -60,7 +60,7 @@ final class SimProcesses {
     }
 
     void crash(MinimalHost host, boolean visible) {
-        if (gone(host, Event.How.CRASHED) && (visible || calm)) {
+        if (gone(host, Event.How.CRASHED) && (visible || haveFaultsEnded)) {
             evident.add(host.id());
         }
     }
@@ -96,22 +96,22 @@ final class SimProcesses {
         MinimalHost now = hosts.get(peer.name());
         boolean replaced = now != null && now.id().succeeds(peer);
         boolean runs = now != null && now.id().equals(peer);
-        return replaced || !runs && (evident.contains(peer) || calm && known.contains(peer));
+        return replaced || !runs && (evident.contains(peer) || haveFaultsEnded && known.contains(peer));
     }
 
     /** From now on every death can be proven. */
-    void calm() {
-        calm = true;
+    void endFaults() {
+        haveFaultsEnded = true;
     }
 
     boolean atRest() {
         return returning.isEmpty()
-                && (hosts().stream().allMatch(host -> unrest(host).isEmpty()) || isBlocked());
+                && (hosts().stream().allMatch(host -> whyNotQuiescent(host).isEmpty()) || isBlocked());
     }
 
     void report() {
         for (MinimalHost host : hosts()) {
-            Optional<String> trouble = isBlocked() ? Optional.empty() : unrest(host);
+            Optional<String> trouble = isBlocked() ? Optional.empty() : whyNotQuiescent(host);
             Event.Rest calmly = isBlocked() ? Event.Rest.BLOCKED : Event.Rest.SETTLED;
             Event.Rest rest = trouble.isPresent() ? Event.Rest.RESTLESS : calmly;
             sim.history().add(new Event.Stood(host.id(), rest, trouble.orElse("at rest")));
@@ -146,7 +146,7 @@ final class SimProcesses {
         return true;
     }
 
-    private Optional<String> unrest(MinimalHost host) {
+    private Optional<String> whyNotQuiescent(MinimalHost host) {
         Set<MemberId> alive = new HashSet<>();
         hosts().forEach(h -> alive.add(h.id()));
         boolean inView = host.isMember()
@@ -158,7 +158,7 @@ final class SimProcesses {
                 && host.whyStalled().isEmpty();
         boolean rested =
                 inView && sameLog && served && !leaving.contains(host.id().name());
-        return rested ? Optional.empty() : Optional.of(host.standing());
+        return rested ? Optional.empty() : Optional.of(host.describe());
     }
 
     private boolean isBlocked() {

@@ -56,7 +56,7 @@ final class SimSubmitter {
         long gap = random.between(0, 2 * load.gapMicros()) * 1_000;
         if (load.gapMicros() > 0 && sim.clock().nowNanos() + gap < load.millis() * VirtualClock.MILLI && !silent) {
             host.simThread().postAfter(gap, () -> {
-                say(level(load));
+                enqueue(level(load));
                 begin();
             });
         }
@@ -67,7 +67,7 @@ final class SimSubmitter {
         silent = true;
     }
 
-    SubmissionTag say(Delivery level) {
+    SubmissionTag enqueue(Delivery level) {
         SubmissionTag tag = new SubmissionTag(host.id(), level, numbers.merge(level, 1L, Long::sum));
         waiting.add(new Waiting(tag, random.below(sim.schedule().load().bytes() + 1)));
         undelivered.add(tag);

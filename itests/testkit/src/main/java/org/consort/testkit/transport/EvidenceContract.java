@@ -31,16 +31,16 @@ public interface EvidenceContract extends UsesTestBed {
         TestMember earlier = bed().member("b");
         TestMember later = bed().member(bed().transport(), "g", new MemberId("b", 2));
         String dead = "crashed b#1 NEW_INCARNATION";
-        AtomicBoolean speaks = new AtomicBoolean(true);
+        AtomicBoolean isSending = new AtomicBoolean(true);
         a.take((from, slab, offset, length) -> {});
         earlier.connect(a);
         a.until("inUp b#1");
-        speak(earlier, a.id(), speaks);
+        keepSending(earlier, a.id(), isSending);
 
         a.act(open -> open.connect(earlier.id(), later.address()));
         a.until("refused " + later.address() + " OTHER_MEMBER");
         assertFalse(a.events().contains(dead), "its frames are still arriving");
-        speaks.set(false);
+        isSending.set(false);
         a.until(dead);
 
         assertTrue(a.events().contains("inDown b#1"), "its link never breaks by itself");
@@ -48,11 +48,11 @@ public interface EvidenceContract extends UsesTestBed {
         assertEquals(1, a.count(dead));
     }
 
-    private static void speak(TestMember from, MemberId to, AtomicBoolean speaks) {
+    private static void keepSending(TestMember from, MemberId to, AtomicBoolean isSending) {
         from.channel().thread().execute(() -> {
             from.channel().offer(to, new Frame().putLong(1));
-            if (speaks.get()) {
-                speak(from, to, speaks);
+            if (isSending.get()) {
+                keepSending(from, to, isSending);
             }
         });
     }

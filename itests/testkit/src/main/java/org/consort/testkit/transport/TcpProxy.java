@@ -89,15 +89,15 @@ public final class TcpProxy implements AutoCloseable {
                 to.setTcpNoDelay(true);
                 from.setTcpNoDelay(true);
                 sockets.addAll(List.of(from, to));
-                run(() -> carry(from, to, true));
-                run(() -> carry(to, from, false));
+                run(() -> forward(from, to, true));
+                run(() -> forward(to, from, false));
             }
         } catch (IOException e) {
             close();
         }
     }
 
-    private void carry(Socket from, Socket to, boolean outward) {
+    private void forward(Socket from, Socket to, boolean outward) {
         byte[] bytes = new byte[64 << 10];
         try (from;
                 to) {

@@ -36,8 +36,8 @@ public final class UdpProxy implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        run(this::carryThere);
-        run(this::carryBack);
+        run(this::forwardRequests);
+        run(this::forwardResponses);
     }
 
     private static void run(Runnable loop) {
@@ -65,7 +65,7 @@ public final class UdpProxy implements AutoCloseable {
         }
     }
 
-    private void carryThere() {
+    private void forwardRequests() {
         try {
             while (true) {
                 DatagramPacket packet = receive(front);
@@ -82,7 +82,7 @@ public final class UdpProxy implements AutoCloseable {
         }
     }
 
-    private void carryBack() {
+    private void forwardResponses() {
         try {
             while (true) {
                 DatagramPacket packet = receive(back);

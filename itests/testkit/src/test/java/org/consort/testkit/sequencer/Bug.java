@@ -52,7 +52,7 @@ public enum Bug {
     }
 
     /** What is delivered as an item's bytes. */
-    byte[] told(Item item) {
+    byte[] deliveredBytes(Item item) {
         if (this != INVENTS || item.number() != 7) {
             return item.bytes();
         }

@@ -194,11 +194,11 @@ final class Sequencer implements Protocol {
         }
         if (all > stable && !change.isFrozen()) {
             stable(all);
-            view().members().forEach(member -> tellStable(member.id()));
+            view().members().forEach(member -> sendStable(member.id()));
         }
     }
 
-    private void tellStable(MemberId to) {
+    private void sendStable(MemberId to) {
         if (!to.equals(self)) {
             send(to, MessageKind.STABLE).putLong(stable);
             flush();
@@ -224,7 +224,7 @@ final class Sequencer implements Protocol {
         if (stopped || context.isOver()) {
             return;
         }
-        Block block = item.block(bug.told(item));
+        Block block = item.block(bug.deliveredBytes(item));
         if (bug == Bug.SKIPS_AN_INDEX && item.number() == 5) {
             nextIndex++;
         }
@@ -303,7 +303,7 @@ final class Sequencer implements Protocol {
                 for (long seq = from + 1; seq <= Math.min(held.size(), from + RESEND); seq++) {
                     data(member.id(), seq);
                 }
-                tellStable(member.id());
+                sendStable(member.id());
             }
         }
     }

@@ -175,7 +175,7 @@ final class ViewChange {
 
     /** Starts a change if one is needed and this member is to lead it; else tells the leader what it wants. */
     private void consider(long now) {
-        boolean needed = view().members().stream().anyMatch(m -> isOut(m.id()) || mayGo(m.id()))
+        boolean needed = view().members().stream().anyMatch(m -> isOut(m.id()) || mayLeave(m.id()))
                 || !joiners.isEmpty()
                 || somebodyIsFrozen;
         if (!needed && !isFrozen() || retryAt != Long.MAX_VALUE) {
@@ -183,7 +183,7 @@ final class ViewChange {
         }
         MemberId leader = coordinator().orElse(machine.self);
         if (!leader.equals(machine.self)) {
-            tellWants(leader);
+            sendRequests(leader);
             return;
         }
         Set<MemberId> there = new HashSet<>();
@@ -196,7 +196,7 @@ final class ViewChange {
         // Not before: a late answer to the last ballot must not end it with fewer members than were asked.
         asked = there;
         machine.context.stalled("");
-        if (asked.size() == 1 && mayGo(machine.self) && joiners.isEmpty() && accepted.equals(Ballot.NONE)) {
+        if (asked.size() == 1 && mayLeave(machine.self) && joiners.isEmpty() && accepted.equals(Ballot.NONE)) {
             machine.stop();
             machine.context.excluded("the last member left");
             return;
@@ -214,7 +214,7 @@ final class ViewChange {
         flush(machine.self, ballot, now);
     }
 
-    private void tellWants(MemberId leader) {
+    private void sendRequests(MemberId leader) {
         leavers.forEach(id -> tell(leader, 0, new Member(0, id, Map.of(), Map.of())));
         joiners.values().forEach(joiner -> tell(leader, 1, joiner));
         if (isFrozen()) {
@@ -241,7 +241,7 @@ final class ViewChange {
     }
 
     /** Whether everybody out of contact, the dead with the living, could have been a majority without these. */
-    private boolean othersMayGoOn(Set<MemberId> members) {
+    private boolean othersMayHaveQuorum(Set<MemberId> members) {
         long heard = view().members().stream()
                 .filter(m -> inContact.contains(m.id()) && !members.contains(m.id()))
                 .count();
@@ -260,7 +260,7 @@ final class ViewChange {
         long living =
                 view().members().stream().filter(m -> !dead.contains(m.id())).count();
         return switch (view().policy()) {
-            case MAJORITY -> members.size() >= Math.min(view().size() / 2 + 1, living) && !othersMayGoOn(members);
+            case MAJORITY -> members.size() >= Math.min(view().size() / 2 + 1, living) && !othersMayHaveQuorum(members);
             case LAST_SURVIVOR -> true;
             case STATIC ->
                 members.stream()
@@ -348,14 +348,14 @@ final class ViewChange {
 
     /** Those that were asked and stay, then at most as many joiners. With a majority policy, those that stay have to outnumber the silent ones. */
     private List<Member> nextMembers() {
-        long staying = asked.stream().filter(id -> !mayGo(id)).count();
+        long staying = asked.stream().filter(id -> !mayLeave(id)).count();
         long silent = view().members().stream()
                 .filter(m -> !asked.contains(m.id()) && !dead.contains(m.id()))
                 .count();
         boolean mayLeave = view().policy() != View.Policy.MAJORITY || silent == 0 || staying > silent;
         List<Member> members = new ArrayList<>();
         view().members().stream()
-                .filter(m -> asked.contains(m.id()) && !(mayLeave && mayGo(m.id())))
+                .filter(m -> asked.contains(m.id()) && !(mayLeave && mayLeave(m.id())))
                 .forEach(members::add);
         if (members.isEmpty() && joiners.isEmpty()) {
             // When all leave at once, this member is the last to go.
@@ -374,7 +374,7 @@ final class ViewChange {
     }
 
     /** A leaver's own blocks come first. */
-    private boolean mayGo(MemberId id) {
+    private boolean mayLeave(MemberId id) {
         return leavers.contains(id) && !(id.equals(machine.self) && machine.hasPending());
     }
 

@@ -22,7 +22,7 @@ class SimLinkTest {
             End receiver = new End("b", clock);
             network.connect(sender, receiver);
             clock.runUntil(500 * VirtualClock.MILLI);
-            network.forPath("a", "b").forEach(link -> link.snap("broken on purpose"));
+            network.forPath("a", "b").forEach(link -> link.breakLink("broken on purpose"));
             clock.runUntil(1_000 * VirtualClock.MILLI);
             network.disconnect(sender, receiver.id());
             network.connect(sender, receiver);
