@@ -12,7 +12,7 @@ import java.util.List;
  * @param submitter the name of the member that submitted it
  * @param time when it was requested, by the submitter's clock
  * @param dryRun whether it only resolves the bundles
- * @param phase how far it has come
+ * @param phase its current phase
  * @param transferredBytes how much of {@code totalBytes} is in the log
  * @param totalBytes the size of the bundles that the group lacked
  * @param reason why it is rolled back, or why a dry run failed, as a message for operators; otherwise empty
@@ -61,7 +61,7 @@ public record Deployment(
         ROLLED_BACK
     }
 
-    /** How far a member came before the decision. */
+    /** A member's progress at the time of the decision. */
     public enum Step {
         /** It has not installed the bundles. */
         WAITING,
@@ -81,8 +81,9 @@ public record Deployment(
      * One member's part in a deployment.
      *
      * @param member the member's name
-     * @param step how far it came before the decision
-     * @param problem why it failed, or why it has not carried out the decision, as a message for operators; otherwise empty
+     * @param step its progress at the time of the decision
+     * @param problem why it failed, or why it has not carried out the decision, as a message for operators; otherwise
+     *     empty
      */
     public record MemberResult(String member, Step step, String problem) {}
 

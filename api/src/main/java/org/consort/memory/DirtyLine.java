@@ -5,7 +5,7 @@ final class DirtyLine {
 
     static final int BYTES = 64;
 
-    /** What a run takes in an entry besides its bytes. */
+    /** The overhead of a run in an entry, in bytes. */
     static final int RUN_BYTES = 12;
 
     private final byte[] bytes = new byte[BYTES];

@@ -35,7 +35,7 @@ public final class TokenFile {
 
     private record Token(Client client, byte[] digest) {}
 
-    /** Who shows a token, and what it may do. */
+    /** The holder of a token, and its role. */
     public record Client(String name, Role role) {}
 
     private TokenFile(Path file, String owner, Consumer<String> errors) {

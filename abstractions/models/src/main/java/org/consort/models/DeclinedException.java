@@ -26,7 +26,7 @@ public final class DeclinedException extends RuntimeException {
         return Responses.rejected(reason, detail());
     }
 
-    /** What happened, and what the caller can do. */
+    /** The cause and the remedy. */
     public String detail() {
         return String.valueOf(getMessage());
     }

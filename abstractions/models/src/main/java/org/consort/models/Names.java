@@ -31,7 +31,7 @@ public final class Names {
     /**
      * Returns a name that a user has passed, if it is valid.
      *
-     * @param what how the error message calls it, for example {@code table name}
+     * @param what its description in the error message, for example {@code table name}
      * @throws IllegalArgumentException if it is invalid
      */
     public static String check(String what, String name) {

@@ -55,7 +55,7 @@ public final class LeaderElection {
     private final Table table;
     private final Key key;
 
-    /** What a leader does. */
+    /** The work that the leader runs. */
     @FunctionalInterface
     public interface Task {
 

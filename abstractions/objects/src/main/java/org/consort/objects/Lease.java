@@ -28,7 +28,7 @@ public final class Lease {
     }
 
     /**
-     * What to request.
+     * The lock or permit to request.
      *
      * @param what names it in messages
      * @param belongsToThread whether only the thread that acquires it can release it

@@ -92,8 +92,9 @@ final class Session {
     }
 
     /**
-     * Whether the member that wrote a row has left the group for good. Read the row before this call, so that the view is at least as new as the
-     * row. A node that is joining again may have newer rows than its view, and so does not judge.
+     * Whether the member that wrote a row has left the group permanently. Read the row before this call, so that the
+     * view is at least as new as the row. A node that is joining again may have newer rows than its view, and so does
+     * not judge.
      */
     boolean isGone(MemberId writer) {
         View view = group.view();

@@ -162,8 +162,8 @@ public final class WorkQueue<T> {
         }
 
         /**
-         * How often the item has been taken, including this time. Use it to give up on an item that fails again and again. A call that was
-         * interrupted or timed out while the item was on its way counts too.
+         * How often the item has been taken, including this time. Use it to give up on an item that fails repeatedly. A
+         * call that was interrupted or timed out while the item was on its way counts too.
          */
         public int attempt() {
             return (int) Math.min(row.version() / 2, Integer.MAX_VALUE);

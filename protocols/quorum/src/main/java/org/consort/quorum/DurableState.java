@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DurableState {
 
-    /** What is stable once a sync is answered. */
+    /** The state that is stable once a sync completes. */
     private static final class PendingSync {
         final long token;
         final long term;

@@ -49,7 +49,7 @@ final class ElectionTimer {
         return Math.max(context.host().responseTimeoutNanos(member), heartbeatNanos + 2 * transmissionNanos);
     }
 
-    /** The timeout for the last leader that was heard. */
+    /** The election timeout for the most recent leader. */
     long timeoutNanos() {
         return timeoutNanos(leader == null ? context.self() : leader);
     }
@@ -71,7 +71,7 @@ final class ElectionTimer {
         lastContactNanos = from.equals(leader) ? Math.max(lastContactNanos, atNanos) : atNanos;
         leader = from;
         long timeoutNanos = timeoutNanos();
-        // The check is moved only now and then, because the host has to set its timer each time.
+        // The check is moved only occasionally, because the host has to set its timer each time.
         if (!running || checkNanos - nowNanos < timeoutNanos * 2 / 5) {
             checkNanos = nowNanos + timeoutNanos / 2;
         }

@@ -6,7 +6,7 @@ import org.consort.spi.protocol.Block;
 /** The content of a log entry. */
 sealed interface EntryContent {
 
-    /** The empty first entry of a term (§6.4). Once it is committed, so is everything from earlier terms. */
+    /** The no-op first entry of a term (§6.4). Once it is committed, so is everything from earlier terms. */
     record NoOp() implements EntryContent {
         static final NoOp AT_ALL = new NoOp();
     }

@@ -56,7 +56,7 @@ final class Follower {
         answerDue = false;
     }
 
-    /** True if the leader has said that it can't commit. */
+    /** True if the leader has reported that it can't commit. */
     boolean leaderIsStuck() {
         return leaderIsStuck;
     }

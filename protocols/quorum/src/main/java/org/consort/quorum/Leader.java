@@ -223,8 +223,8 @@ final class Leader implements VotePredicate {
     }
 
     /**
-     * True if a voter that is there lacks entries from before the newest view. No new member ever had these. If new members got votes and outnumbered the
-     * others that are left, nobody could give that voter these entries.
+     * True if an available voter lacks entries from before the newest view. No new member ever had these. If new
+     * members got votes and outnumbered the others that are left, nobody could give that voter these entries.
      */
     boolean hasLaggingVoter() {
         for (Voter voter : log.config().all()) {
@@ -238,8 +238,8 @@ final class Leader implements VotePredicate {
     }
 
     /**
-     * Saves the message about a commit to members that know it by themselves. A member with other evidence of deaths
-     * than this one may not know it, so it is told.
+     * Skips the commit notice for members that can infer the commit themselves. A member with different evidence of
+     * deaths may be unable to, so it is notified.
      */
     private void skipCommitNotices(long committed) {
         boolean hasNoSuspects = context.status().hasNoSuspects(log.view());
@@ -449,11 +449,11 @@ final class Leader implements VotePredicate {
     }
 
     /**
-     * Complains of members for which so much of the log is kept that soon nobody can submit. A silent one is excluded before clients wait
-     * for long. One that answers gets more time, but it has to take something.
+     * Complains about members that lag so far that the retained log will soon block submissions. A silent one is
+     * excluded before clients wait for long. One that answers gets more time, but it has to make progress.
      *
-     * @param isAnswered whether a quorum answers. If not, this leader may be the one that hears nothing. It would take the votes from healthy
-     *     members, and they could not elect another leader
+     * @param isAnswered whether a quorum answers. If not, this leader may be the one that hears nothing. It would take
+     *     the votes from healthy members, and they could not elect another leader
      */
     private void reportStuckFollowers(boolean isAnswered) {
         boolean isNearlyFull = log.bytes() > context.logLimitBytes() / 4 * 3;

@@ -28,7 +28,7 @@ final class LeaderElection implements VotePredicate {
     private long lostTerm = -1;
     private long dueNanos;
     private long attempt;
-    /** Since a leader was heard. */
+    /** Counted since the last contact with a leader. */
     private int tries;
 
     /** Whether this member has let a better candidate go first, since a leader was heard. */
@@ -53,7 +53,7 @@ final class LeaderElection implements VotePredicate {
         dueNanos = nowNanos + seniority() * RETRY_NANOS;
     }
 
-    /** The leader was heard. It says for how long it has waited for the answers of a quorum. */
+    /** Records contact with the leader, which reports how long it has waited for a quorum to respond. */
     void onLeaderContact(MemberId leader, long unansweredNanos, long nowNanos) {
         if (timer.onLeaderContact(leader, unansweredNanos, nowNanos)) {
             term.endPreVote();
@@ -145,8 +145,9 @@ final class LeaderElection implements VotePredicate {
     }
 
     /**
-     * Another member requests a vote in its term, or a pre-vote for the next one. A member whose log has not begun votes for any: only those ask it that
-     * know its view to be committed, and it holds nothing that they could lack.
+     * Another member requests a vote in its term, or a pre-vote for the next one. A member whose log has not begun
+     * votes for any candidate: it is asked only by those that know its view to be committed, and it holds nothing that
+     * they could lack.
      */
     void onVoteRequest(MemberId from, VoteRequest request, long nowNanos) {
         if (term.advanceTo(request.term())) {
@@ -265,7 +266,7 @@ final class LeaderElection implements VotePredicate {
         }
     }
 
-    /** Who is there, or dead, has changed: an election that failed before may succeed now. */
+    /** The liveness of a member has changed, so an election that failed before may succeed now. */
     private void onLivenessChanged(long nowNanos) {
         if (knownChanges != status.changes()) {
             knownChanges = status.changes();

@@ -53,7 +53,7 @@ final class MemberStatus {
         joiners.remove(id);
     }
 
-    /** A dead member has answered nobody. */
+    /** A member died before it had responded to any other. */
     void neverEntered(MemberId id) {
         changes++;
         neverEntered.add(id);

@@ -2,7 +2,7 @@ package org.consort.quorum;
 
 import org.consort.MemberId;
 
-/** What a leader knows about one member's log, and how much it has sent ahead of the answers. */
+/** The leader's view of one follower's log, and of the entries in flight to it. */
 final class Progress {
 
     private static final int REFUSALS_LIMIT = 2;
@@ -163,7 +163,7 @@ final class Progress {
         waiting = !isBusy;
     }
 
-    /** The member knows by itself what is committed, as soon as it gets it. */
+    /** The member infers the commit position from the entries that it receives. */
     void knows(long committed) {
         if (!probing && knownCommitted >= 0 && next > committed) {
             knownCommitted = Math.max(knownCommitted, committed);

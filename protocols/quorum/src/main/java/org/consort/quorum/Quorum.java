@@ -87,8 +87,9 @@ final class Quorum {
     }
 
     /**
-     * False for one that died before it had begun. It was in no quorum. So whoever knows this needs a majority of the rest only: that has a voter in common with
-     * each majority of all, and of any part of them with which others reckon.
+     * False for a voter that died before it had started, and so was in no quorum. A member that knows this needs only a
+     * majority of the rest. That intersects every majority of all voters, and of any subset that other members may
+     * count.
      */
     private boolean counts(Voter voter) {
         return hasFixedVoters || !status.hasNeverEntered(voter.id());

@@ -4,7 +4,7 @@ import org.consort.MemberId;
 import org.consort.spi.protocol.GatedContext;
 
 /**
- * What the parts of one machine share.
+ * The context that the parts of one machine share.
  *
  * @param ordinal the ordinal of this member
  * @param resumed true in a recovered epoch: after a crash, processes act for the members of the view with the same

@@ -48,8 +48,8 @@ final class ReplicationTargets implements Iterable<Progress> {
     }
 
     /**
-     * Returns the slowest of the members that others wait for, if there was one at so many heartbeats in a row and it
-     * took nothing; else null. Must be called at each heartbeat.
+     * Returns the slowest member that the others wait for, if there has been one without progress for this many
+     * consecutive heartbeats; otherwise null. Must be called at each heartbeat.
      */
     @Nullable
     Progress stuck(Predicate<Progress> areAwaited, int beats) {

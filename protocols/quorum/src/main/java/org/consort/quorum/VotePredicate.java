@@ -1,6 +1,6 @@
 package org.consort.quorum;
 
-/** Tells which voters agree. */
+/** Selects the voters that agree. */
 interface VotePredicate {
 
     /** True if the voter with this ordinal agrees. */

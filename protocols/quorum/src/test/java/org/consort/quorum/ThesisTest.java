@@ -274,7 +274,10 @@ class ThesisTest {
         assertEquals(2L, cluster.at("c").readable.get(5L), "the index of the block, behind the view");
     }
 
-    /** §9.6: a member that is cut off asks in vain, its term stays the same, and it deposes nobody when it is connected again. */
+    /**
+     * §9.6: a member that is cut off gets no pre-votes, its term stays the same, and it deposes nobody when it is
+     * connected again.
+     */
     @Test
     void s9_6_one_that_was_cut_off_does_not_depose_the_leader() {
         Cluster cluster = new Cluster(3, Map.of("election.timeout.ms", "200"));

@@ -14,7 +14,7 @@ import org.consort.spi.protocol.Block;
  */
 final class Backlog {
 
-    /** What the objects of one entry take, about. */
+    /** The approximate heap overhead of one entry. */
     static final int ENTRY_BYTES = 200;
 
     /** For a member that needs nothing from this backlog. */

@@ -30,7 +30,7 @@ final class BacklogLimit {
         this.windowBytes = settings.windowBytes();
     }
 
-    /** What is kept has grown by this many bytes, or has shrunk if the number is negative. */
+    /** The backlog has grown by this many bytes, or has shrunk if the number is negative. */
     void changed(long byBytes) {
         bytes += byBytes;
         if (byBytes >= 0) {

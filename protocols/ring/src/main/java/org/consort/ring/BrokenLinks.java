@@ -5,8 +5,9 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Pairs of members that can't hear each other. A ring can't run with both members of a pair. So the smallest set of members that touches every
- * pair has to go (a minimum vertex cover), and of several such sets the one with the youngest members.
+ * Pairs of members that can't hear each other. A ring can't run with both members of a pair. So the smallest set of
+ * members that touches every pair must be excluded (a minimum vertex cover), and of several such sets the one with the
+ * youngest members.
  */
 final class BrokenLinks {
 
@@ -36,7 +37,10 @@ final class BrokenLinks {
         return greedy;
     }
 
-    /** A set that adds at most so many ranks; empty if there is none. Tries the younger member of each pair first. */
+    /**
+     * A set that adds at most the given number of ranks; empty if there is none. Tries the younger member of each pair
+     * first.
+     */
     private static BitSet search(List<Pair> pairs, BitSet chosen, int more) {
         for (Pair pair : pairs) {
             if (!pair.isCovered(chosen)) {
@@ -52,7 +56,7 @@ final class BrokenLinks {
         return chosen;
     }
 
-    /** Takes the member with the most broken links, again and again. */
+    /** Repeatedly picks the member with the most broken links. */
     private static BitSet greedy(List<Pair> pairs) {
         BitSet chosen = new BitSet();
         int[] broken = new int[RingTopology.MEMBER_LIMIT];

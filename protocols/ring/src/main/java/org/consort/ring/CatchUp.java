@@ -63,7 +63,7 @@ final class CatchUp {
         }
     }
 
-    /** An answer has arrived. It is a copy of an earlier one if it neither has news nor comes from the current donor. */
+    /** Handles a response. It is a duplicate if it has no new blocks and does not come from the current donor. */
     void onResponse(int from, boolean hasNews, long nowNanos) {
         if (!hasNews) {
             isRequestPending &= from != donor;

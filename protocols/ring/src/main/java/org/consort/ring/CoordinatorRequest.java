@@ -9,7 +9,7 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.protocol.MemberCodec;
 
 /**
- * What another member reports to the coordinator: reasons for a view change.
+ * A member's request to the coordinator, with its reasons for a view change.
  *
  * @param crashed members that are proven dead
  * @param leaving members that want to leave

@@ -56,7 +56,7 @@ final class DeliveryCut {
                 cut.donors);
     }
 
-    /** What a proposal says about the next view. */
+    /** The next view, as a proposal describes it. */
     record Next(long line, int nextOrdinal, List<Member> members, BitSet bypassed) {}
 
     private static FlushReport longest(Map<Integer, FlushReport> reports) {

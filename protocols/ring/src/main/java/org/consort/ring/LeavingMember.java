@@ -42,7 +42,9 @@ final class LeavingMember {
         unacknowledged.remove(member);
     }
 
-    /** Tells the others how the view ended, and asks whether they know it. Returns true if nobody is left to tell. */
+    /**
+     * Sends the decision to the others, and asks them to acknowledge it. Returns true if no member is left to notify.
+     */
     boolean isOver(long nowNanos) {
         boolean waitForAll = nowNanos - beganNanos < SUSPECT_TIMEOUT_NANOS;
         unacknowledged.removeIf(member -> status.isCrashed(member) || !waitForAll && status.isGone(member));

@@ -248,7 +248,7 @@ final class MemberStatus {
         return false;
     }
 
-    /** Whether a member has recently complained of another, or another of it. */
+    /** Whether a member has recently complained about another, or another of it. */
     boolean isDisputed(MemberId id, long nowNanos) {
         for (Map.Entry<Pair, Complaint> entry : complaints.entrySet()) {
             Pair pair = entry.getKey();
@@ -260,7 +260,7 @@ final class MemberStatus {
         return false;
     }
 
-    /** The members that do not hear each other, for a person; empty if there are none. */
+    /** The members that do not hear each other, for operators; empty if there are none. */
     String brokenLinks(View view, long nowNanos) {
         List<String> pairs = new ArrayList<>();
         for (Map.Entry<Pair, Complaint> entry : complaints.entrySet()) {

@@ -4,8 +4,9 @@ import java.util.BitSet;
 import org.consort.spi.protocol.ProtocolContext;
 
 /**
- * Complains of bypassed members that don't return, although they may be alive: they never entered the view, are late too often, or have
- * missed more than the backlog holds. Nothing else would exclude them, so their own clients, joins and leaves would wait forever.
+ * Complains about bypassed members that don't return, although they may be alive: they never entered the view, are late
+ * too often, or have missed more than the backlog holds. Nothing else would exclude them, so their own clients, joins
+ * and leaves would wait forever.
  */
 final class OverdueMembers {
 
@@ -73,7 +74,7 @@ final class OverdueMembers {
     /** Called in each period of the monitor. */
     void tick(BypassPolicy policy) {
         bypassingNanos += monitor.periodNanos();
-        // A suspected member does not count for the quorum, so a complaint would block the group for good.
+        // A suspected member does not count for the quorum, so a complaint would block the group permanently.
         boolean canExclude = !policy.needsBypassed();
         for (int rank = 0; rank < ring.size(); rank++) {
             unsteadyNanos[rank] += policy.isUnsteady(rank) ? monitor.periodNanos() : 0;

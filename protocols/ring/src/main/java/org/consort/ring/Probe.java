@@ -4,7 +4,7 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 
 /**
- * What a member tells all others while the ring is stuck or bypasses a member.
+ * The status that a member broadcasts while the ring is stuck or bypasses a member.
  *
  * @param asks whether the receiver has to send probes too
  * @param delivered the last number that the sender has delivered in this ring

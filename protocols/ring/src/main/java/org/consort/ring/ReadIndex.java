@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Linearizable reads without a log entry. Whatever any member has delivered in this view is covered at the first ranks,
  * up to the stabilizer. A member can deliver something in a later view only after a quorum has stopped this one. So one
- * question is enough: <i>have you stopped?</i> When so many members have answered no that the others can't contain a
+ * query is enough: <i>have you stopped?</i> When so many members have answered no that the others can't contain a
  * quorum, the reading member waits until it has delivered everything that was covered when it asked.
  *
- * <p>All waiting reads share one question, and reads that arrive meanwhile share the next one. In a new view, all of
- * them are asked again.
+ * <p>All waiting reads share one query, and reads that arrive meanwhile share the next one. In a new view, all of them
+ * are asked again.
  */
 final class ReadIndex {
 
@@ -24,7 +24,7 @@ final class ReadIndex {
 
     private static final long RETRANSMIT_NANOS = 50_000_000L;
 
-    /** A question to the other members. */
+    /** A query to the other members. */
     private static final class Query {
         final long round;
         final List<Long> tokens;
@@ -97,7 +97,7 @@ final class ReadIndex {
         completeReads(ring.log());
     }
 
-    /** A link has gone down or come up. What was sent over it may be lost, so the question is repeated. */
+    /** A link has gone down or come up. What was sent over it may be lost, so the query is repeated. */
     void retransmit() {
         Query query = open;
         if (query != null) {
@@ -117,7 +117,7 @@ final class ReadIndex {
         }
     }
 
-    /** A member had not stopped when it was asked, and had covered the numbers up to this one. */
+    /** The response of a member that had not stopped, and had covered the numbers up to this one. */
     void running(RingView ring, ReceivedFrame frame) {
         long round = frame.in().getCounter();
         long covered = frame.in().getCounter();

@@ -40,7 +40,7 @@ final class RingView {
     private final CatchUp catchUp;
     private final OverdueMembers overdue;
 
-    /** What this ring counts toward the limit of the backlogs, after it has ended. */
+    /** The bytes that this ring counts toward the backlog limit after it has ended. */
     private long keptBytes;
 
     private Ballot highestBallot = Ballot.NONE;
@@ -53,7 +53,7 @@ final class RingView {
     private long tickNanos;
     private long frozenNanos = Long.MAX_VALUE;
 
-    /** What all rings of one protocol instance share. */
+    /** The state that all rings of one protocol instance share. */
     record Shared(
             RingSettings settings, MemberStatus status, ReadIndex reads, BacklogLimit limit, ProtocolContext context) {}
 
@@ -486,7 +486,8 @@ final class RingView {
         request.applyTo(status, view(), nowNanos);
         for (MemberStatus.Pair pair : request.complaints()) {
             if (view().rankOf(pair.reporter()) == frame.from() && topology.isBypassed(view().rankOf(pair.target()))) {
-                // There is no doubt which of the two has to go, and the sender's clients wait if its backlog is full.
+                // There is no doubt which of the two must be excluded, and the sender's clients wait if its backlog is
+                // full.
                 context.complain(
                         pair.target(),
                         "the ring bypasses it, and " + pair.reporter().name() + " suspects it");

@@ -3,12 +3,12 @@ package org.consort.ring;
 import org.consort.spi.protocol.ProtocolContext;
 
 /**
- * Asks the successor from where to send, and repeats that until it answers. Complains of a successor that does not
+ * Asks the successor from where to send, and repeats that until it answers. Complains about a successor that does not
  * enter the view, or that answers but receives nothing else.
  */
 final class SuccessorHandshake {
 
-    /** After this time, this member complains of a successor that has not entered the view. */
+    /** After this time, this member complains about a successor that has not entered the view. */
     static final long ENTRY_TIMEOUT_NANOS = 3_000_000_000L;
 
     /**
@@ -65,7 +65,7 @@ final class SuccessorHandshake {
         successor.interrupted();
     }
 
-    /** The successor has said what it holds. */
+    /** The successor has reported which blocks it holds. */
     void answered(long number, long[] seqs, long nowNanos) {
         SuccessorSender.Arrived arrived = successor.begin(number, seqs);
         resends = arrived != SuccessorSender.Arrived.ALL;

@@ -60,7 +60,6 @@ final class SuccessorSender {
         }
     }
 
-    /** Repeats the question. */
     void resendHello() {
         context.send(
                 ring.successorId(),
@@ -79,7 +78,7 @@ final class SuccessorSender {
     /**
      * True if an answer is expected, and does not belong to an earlier link.
      *
-     * @param answered session of the question; 0 if the successor sends the answer unasked, when it enters the view
+     * @param answered session of the hello; 0 if the successor sends the answer unasked, when it enters the view
      */
     boolean awaits(int answered) {
         return !ready && (answered == session || answered == 0 && session <= 1);

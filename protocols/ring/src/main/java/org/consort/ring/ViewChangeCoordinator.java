@@ -288,7 +288,10 @@ final class ViewChangeCoordinator {
         complain(nowNanos);
     }
 
-    /** Complains of members that do not answer. One that could not be reached until now has as much time as the others. */
+    /**
+     * Complains about members that do not answer. One that could not be reached until now has as much time as the
+     * others.
+     */
     private void complain(long nowNanos) {
         BitSet due = unawaited(nowNanos);
         due.flip(0, ring.size());
@@ -439,7 +442,7 @@ final class ViewChangeCoordinator {
         return bypass.choose(excluded(nowNanos));
     }
 
-    /** The members that are gone, or have to go because of a broken link. */
+    /** The members that are gone, or must be excluded because of a broken link. */
     private BitSet excluded(long nowNanos) {
         BitSet ranks = new BitSet();
         for (int rank = 0; rank < ring.size(); rank++) {

@@ -117,7 +117,7 @@ final class ViewChangeSender {
         context.send(to, frame);
     }
 
-    /** Tells a member how the view ended, and asks it whether it knows. */
+    /** Sends the decision to a member, and asks for an acknowledgement. */
     void sendDecision(MemberId to, ViewProposal settled) {
         install(to, settled);
         query(to);

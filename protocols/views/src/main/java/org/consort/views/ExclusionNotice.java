@@ -29,7 +29,7 @@ final class ExclusionNotice {
         next.view().members().stream().map(Member::id).filter(view::contains).forEach(awaited::add);
     }
 
-    /** A member has shown which view it is in. */
+    /** A member has announced its current view. */
     void onViewAnnounced(MemberId peer, long number) {
         if (number > view.number()) {
             awaited.remove(peer);

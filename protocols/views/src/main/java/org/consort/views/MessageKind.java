@@ -15,7 +15,7 @@ enum MessageKind {
     ACCEPT(0x65),
     /** How the view of the receiver ended. */
     INSTALL(0x66),
-    /** Shows in its header which view the sender is in. */
+    /** Announces the sender's view in its header. */
     ANNOUNCE(0x67),
     /** The receiver is excluded, and no member keeps what it would have to deliver. */
     OUTDATED(0x68);

@@ -67,7 +67,7 @@ final class PastViews {
         context.send(to, frame);
     }
 
-    /** Shows a member which view this member is in. */
+    /** Announces this member's view to another member. */
     void announceView(MemberId to, View current) {
         context.send(to, FrameHeader.of(MessageKind.ANNOUNCE, current).write(context.frame()));
     }

@@ -9,7 +9,7 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
 
-/** Which members this member takes to be reachable, and whether they are a quorum to end a view. */
+/** The members that this member considers reachable, and whether they are a quorum to end a view. */
 final class ReachableMembers {
 
     private final Set<MemberId> suspects = new HashSet<>();
@@ -17,17 +17,17 @@ final class ReachableMembers {
     /** Dead members that took part in no decision without this one. */
     private final Set<MemberId> inContact = new HashSet<>();
 
-    /** True if that is news. */
+    /** Returns true if the status has changed. */
     boolean suspect(MemberId peer, boolean suspected) {
         return suspected ? suspects.add(peer) : suspects.remove(peer);
     }
 
-    /** True if that is news. */
+    /** Returns true if the status has changed. */
     boolean crashed(MemberId peer) {
         return dead.add(peer);
     }
 
-    /** True if that is news. */
+    /** Returns true if the status has changed. */
     boolean diedInContact(MemberId peer) {
         return dead.contains(peer) && inContact.add(peer);
     }

@@ -272,7 +272,7 @@ public final class ViewAgreement {
         flushed(self, next.ballot(), now);
     }
 
-    /** Complains of members that seem to be reachable but answer no ballot, since they block the whole group. */
+    /** Complains about members that seem to be reachable but answer no ballot, since they block the whole group. */
     private void complain() {
         if (round.isPresent() && ++failedRounds >= MAX_FAILED_ROUNDS) {
             failedRounds = 0;

@@ -193,7 +193,7 @@ final class AeronClient {
                 .findByTypeIdAndRegistrationId(AeronCounters.DRIVER_RECEIVER_HWM_TYPE_ID, image.correlationId());
     }
 
-    /** That position, by that counter. */
+    /** Reads that position from the counter. */
     long arrived(int counter) {
         Aeron open = aeron;
         return open == null || open.isClosed() || counter < 0

@@ -39,7 +39,7 @@ public final class AeronComponent {
         service = new TransportService(context, new AeronTransportFactory(), properties);
     }
 
-    /** Unregisters it and closes it, with good-byes. */
+    /** Unregisters it and closes it, with goodbyes. */
     @Deactivate
     public void close() {
         service.close();

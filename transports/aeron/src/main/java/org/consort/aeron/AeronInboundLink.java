@@ -22,7 +22,10 @@ import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.LinkAuthenticator;
 import org.jspecify.annotations.Nullable;
 
-/** A link from another member. It puts the received data together to frames again, and is up when the dialling node's data stream arrives. */
+/**
+ * A link from another member. It reassembles the received data into frames, and is up when the dialling node's data
+ * stream arrives.
+ */
 final class AeronInboundLink implements InboundLink, ControlConnection.Listener {
 
     /** The maximum number of messages in a row before other links are served. */
@@ -255,8 +258,8 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
     }
 
     /**
-     * Whether data has been waiting behind a gap for so long that the gap will never close. This happens if a damaged message claims a later
-     * place in the log: the driver then takes what belongs there for received.
+     * Whether data has been waiting behind a gap for so long that the gap will never close. This happens if a damaged
+     * message claims a later place in the log: the driver then treats the data that belongs there as received.
      */
     private boolean hasLastingGap(Image open, long nowNanos) {
         long position = open.position();

@@ -34,7 +34,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
         GONE
     }
 
-    /** What the link needs: its event loop, its data stream, and the exchange that authenticated the peer. */
+    /** The link's context: its event loop, its data stream, and the exchange that authenticated the peer. */
     record LinkContext(
             TransportContext context,
             AeronLinkEventLoop loop,

@@ -25,7 +25,7 @@ final class ControlConnection {
     private static final Map<String, Integer> KEEP_ALIVE =
             Map.of("TCP_KEEPIDLE", 15, "TCP_KEEPINTERVAL", 5, "TCP_KEEPCOUNT", 3);
 
-    /** Is notified of what happens at this end. Called by {@link #ready}. */
+    /** Receives the events of this connection. Called by {@link #ready}. */
     interface Listener {
         /** The connection is established. */
         void connected();

@@ -73,7 +73,7 @@ final class ReceiveBuffer {
             start = 0;
             end = 0;
         }
-        // A frame far larger than usual gets its memory as it arrives: a length alone is only a claim.
+        // A very large frame gets its memory as it arrives, because the announced length can't be trusted.
         int growth = Math.max(4 * buffers.defaultBytes(), 2 * (partial + length));
         int whole = Math.max(partial + length, Math.min(frameBytes, growth));
         if (capacity - start >= whole && capacity - end >= length) {

@@ -6,7 +6,7 @@ import org.consort.links.Resolver;
 import org.consort.links.handshake.HandshakeContext;
 import org.consort.links.handshake.HandshakeFraming;
 
-/** What all parts of one transport share. */
+/** The context that all parts of one transport share. */
 record TransportContext(
         AeronSettings settings,
         EmbeddedDriver driver,

@@ -14,9 +14,9 @@ final class WireFormat {
 
     /** On the control connection: data is on its way, wake up. */
     static final byte BELL = 1;
-    /** On the control connection, to the dialling side: good-bye, send no more. */
+    /** On the control connection, to the dialling side: goodbye, send no more. */
     static final byte CONTROL_GOODBYE = 2;
-    /** On the control connection: acknowledges a good-bye. */
+    /** On the control connection: acknowledges a goodbye. */
     static final byte GOODBYE_ACK = 3;
 
     /** On the control connection, to the dialling side: more data was received. */

@@ -30,7 +30,10 @@ class DriverDirectoryTest {
                 .waitFor();
     }
 
-    /** Makes a folder in another process, which first removes what was left behind, and ends without removing its own folder. */
+    /**
+     * Creates a folder in another process, which first removes what was left behind, and ends without removing its own
+     * folder.
+     */
     static final class Sweeper {
         private Sweeper() {}
 

@@ -22,12 +22,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The open channels of one transport, by group name. Incoming connections look up their group here, and a transport
- * that closes says good-bye on all channels at once. Thread-safe.
+ * that closes says goodbye on all channels at once. Thread-safe.
  */
 public final class ChannelRegistry<C extends GroupChannel> {
 
     private static final Logger LOG = LoggerFactory.getLogger(ChannelRegistry.class);
-    /** Added to the timeout for good-byes: closing sockets takes no longer than this. */
+    /** Added to the timeout for goodbyes: closing sockets takes no longer than this. */
     private static final long MARGIN_MILLIS = 2000;
 
     private final LinkSettings settings;
@@ -129,7 +129,7 @@ public final class ChannelRegistry<C extends GroupChannel> {
         return first;
     }
 
-    /** Says good-bye in all groups at once and waits for the peers, up to a timeout. Call it before the port closes. */
+    /** Says goodbye in all groups at once and waits for the peers, up to a timeout. Call it before the port closes. */
     public void goodbye(String address) {
         List<CompletableFuture<Void>> partings = new ArrayList<>();
         Set<GroupChannel> all = new HashSet<>(groups.values());

@@ -4,7 +4,7 @@ import org.consort.MemberId;
 import org.consort.spi.transport.Channel;
 
 /**
- * What {@link Channel#crashReport} encodes, and another process delivers.
+ * The report that {@link Channel#crashReport} encodes, and another process delivers.
  *
  * @param group the group's name, as its channel was opened with
  * @param member the member that has ended

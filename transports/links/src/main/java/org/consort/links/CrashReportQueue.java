@@ -6,9 +6,9 @@ import org.consort.spi.transport.GroupThread;
 
 /**
  * Hands crash reports to a group's handler, on the group's thread. Anybody who can reach the port can send reports, and
- * the handler may have to check a signature for each. So a report keeps its place in the queue for a second after it was
- * handed over, which limits both their number and their rate. The limit is high, since strangers could otherwise take all
- * places, and delay the report of a member.
+ * the handler may have to check a signature for each. So a report keeps its place in the queue for a second after it
+ * was handed over, which limits both their number and their rate. The limit is high, since unauthenticated clients
+ * could otherwise fill the queue, and delay the report of a member.
  */
 final class CrashReportQueue {
 

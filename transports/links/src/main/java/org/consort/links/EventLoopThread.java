@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventLoopThread implements GroupThread {
 
-    /** What the thread runs for its group. None of these methods throws. */
+    /** The callbacks that the thread runs for its group. None of these methods throws. */
     interface Work {
         void run(Runnable task);
 

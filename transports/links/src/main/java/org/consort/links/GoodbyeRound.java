@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Says good-bye on all links of a group, in both directions, so that no peer takes the closed port for a crash. Waits
+ * Says goodbye on all links of a group, in both directions, so that no peer takes the closed port for a crash. Waits
  * for the acknowledgements, up to a timeout.
  */
 final class GoodbyeRound {

@@ -59,7 +59,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
         this.reports = new CrashReportQueue(thread, context.loop(), guardedHandler);
     }
 
-    /** What the thread runs for this channel. */
+    /** The callbacks that the thread runs for this channel. */
     private final class Work implements EventLoopThread.Work {
         @Override
         public void run(Runnable task) {
@@ -101,7 +101,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
     /** Runs first on the channel's thread, right before the handler's first call. */
     protected void beginning() {}
 
-    /** The channel is closing; the good-byes follow. */
+    /** The channel is closing; the goodbyes follow. */
     protected void parting() {}
 
     /** The channel and all its links are closed. */

@@ -19,7 +19,7 @@ public interface InboundLink {
         /** All frames that were received at once have been delivered. */
         void burstEnd();
 
-        /** The peer said good-bye; the link will break soon. */
+        /** The peer said goodbye; the link will break soon. */
         void goodbye(InboundLink link);
 
         /** The link was up, and broke. */

@@ -15,9 +15,9 @@ import org.slf4j.LoggerFactory;
  * What a group knows of one incarnation of another member: the link to it, the link from it, and whether there is
  * evidence of its crash.
  *
- * <p>A refused connection is evidence of a crash only if the process held the port before. So a link must have
- * been up, must have broken without good-bye, and no link may be up in the other direction. Both kinds of evidence are
- * reported only after everything that the dead member sent has been read.
+ * <p>A refused connection is evidence of a crash only if the process held the port before. So a link must have been up,
+ * must have broken without goodbye, and no link may be up in the other direction. Both kinds of evidence are reported
+ * only after everything that the dead member sent has been read.
  */
 final class LinkPeer implements Reconnector.Owner {
 
@@ -39,7 +39,7 @@ final class LinkPeer implements Reconnector.Owner {
     private boolean goodbye;
     private long readsWhenSuperseded = -1;
 
-    /** What all peers of one group share. */
+    /** The state that all peers of one group share. */
     record Shared(String transport, String group, boolean crashEvidence, GuardedHandler handler, EventLoopThread thread) {}
 
     LinkPeer(MemberId id, Shared shared) {

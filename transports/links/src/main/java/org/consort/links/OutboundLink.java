@@ -8,7 +8,10 @@ import org.consort.spi.transport.LinkAuthenticator;
 /** A link to another member, to which this node sends frames. */
 public interface OutboundLink {
 
-    /** Is notified about the link. Called on the loop and, except for {@link #established}, never from within a method of the link. */
+    /**
+     * Receives the link's events. Called on the loop and, except for {@link #established}, never from within a method
+     * of the link.
+     */
     interface Owner {
         /** The link is up, and accepts frames from now on. */
         void established(OutboundLink link);
@@ -47,7 +50,9 @@ public interface OutboundLink {
     /** Sends everything, and runs the task when no slab is held any more. */
     void whenAllHasLeft(Runnable done);
 
-    /** Sends what is queued, then good-bye. The link breaks when the peer has acknowledged. The owner is not notified. */
+    /**
+     * Sends what is queued, then goodbye. The link breaks when the peer has acknowledged. The owner is not notified.
+     */
     void sendGoodbye(Runnable whenGone);
 
     /** Breaks the link, and notifies the owner. */

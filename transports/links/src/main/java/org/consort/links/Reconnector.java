@@ -19,7 +19,7 @@ final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
     /** If more links than this in a row break soon after they came up, quick dialling stops: the cause may be permanent. */
     private static final int SHORT_LIVED_LINKS_LIMIT = 3;
 
-    /** Is notified about the link. Called on the loop, never from within a method of the reconnector. */
+    /** Receives the link's events. Called on the loop, never from within a method of the reconnector. */
     interface Owner {
         void up(OutboundLink link);
 

@@ -8,7 +8,7 @@ import org.consort.spi.transport.ChannelHandler.ConnectFailure;
  * Why a dialling node gets no link.
  *
  * @param self this node's member of the group, if there is one and the dialling node may know it
- * @param why an explanation for people
+ * @param why a human-readable explanation
  */
 public record Rejection(ConnectFailure refusal, Optional<MemberId> self, String why) {
 

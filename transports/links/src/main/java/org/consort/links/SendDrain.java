@@ -5,7 +5,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Waits until all outgoing links of a group have sent what they hold. A link that does not do so within the timeout for good-byes is broken. */
+/**
+ * Waits until all outgoing links of a group have sent what they hold. A link that does not do so within the timeout for
+ * goodbyes is broken.
+ */
 final class SendDrain {
 
     private final List<OutboundLink> links = new ArrayList<>();

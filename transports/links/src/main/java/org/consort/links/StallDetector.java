@@ -145,7 +145,7 @@ final class StallDetector {
             throw new IllegalStateException("a probe is cancelled before its handshake");
         }
 
-        /** A refusal shows only that the network works. What it means for the member is for a real attempt to find out. */
+        /** A refusal shows only that the network works. A regular attempt determines the member's state. */
         @Override
         public void failed(ConnectFailure refusal, Optional<MemberId> who, String why) {
             if (refusal == ConnectFailure.NOBODY) {

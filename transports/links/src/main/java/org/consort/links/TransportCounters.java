@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What a transport has counted since it opened. Written by all loops, read from any thread. */
+/** A transport's counters since it opened. Written by all loops, read from any thread. */
 public class TransportCounters {
 
     public final LongAdder framesIn = new LongAdder();

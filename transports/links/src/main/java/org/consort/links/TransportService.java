@@ -41,7 +41,7 @@ public final class TransportService implements AutoCloseable {
         registration = context.registerService(Transport.class, transport, tells);
     }
 
-    /** Unregisters it and closes it, with good-byes. */
+    /** Unregisters it and closes it, with goodbyes. */
     @Override
     public void close() {
         registration.unregister();

@@ -122,7 +122,7 @@ final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
     }
 
     private ByteBuf roll(ByteBuf current, int partial, boolean unshared) {
-        // A frame far larger than usual gets its memory as it arrives: a length alone is only a claim.
+        // A very large frame gets its memory as it arrives, because the announced length can't be trusted.
         int wanted = Math.min(frameBytes, Math.max(4 * baseBytes, 2 * partial));
         int capacity = Math.max(wanted, baseBytes);
         if (unshared && capacity == current.capacity()) {

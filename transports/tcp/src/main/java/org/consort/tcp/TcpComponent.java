@@ -39,7 +39,7 @@ public final class TcpComponent {
         service = new TransportService(context, new TcpTransportFactory(), properties);
     }
 
-    /** Unregisters it and closes it, with good-byes. */
+    /** Unregisters it and closes it, with goodbyes. */
     @Deactivate
     public void close() {
         service.close();

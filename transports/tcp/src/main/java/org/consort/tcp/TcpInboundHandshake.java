@@ -97,7 +97,10 @@ final class TcpInboundHandshake extends InboundHandshake<TcpChannel> {
         return SignedCrashReport.BODY_LIMIT_BYTES;
     }
 
-    /** The sender is no node, so it does not use TLS. Where nodes do, the member that has ended must have signed the report. */
+    /**
+     * The sender is not a node, so it does not use TLS. Where nodes do, the member that has ended must have signed the
+     * report.
+     */
     @Override
     protected CrashReport decodeReport(ByteReader body) throws LinkAuthenticator.Denied {
         return tls.isPresent() ? SignedCrashReport.verify(tls.get().identity(), body) : super.decodeReport(body);

@@ -168,7 +168,7 @@ final class TcpInboundLink extends ChannelInboundHandlerAdapter implements Inbou
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        // With TLS, data may have been received that is no complete record yet.
+        // With TLS, an incomplete record may have been received.
         reads += overTls ? 1 : 0;
         owner.burstEnd();
         if (reportedReads != reads) {

@@ -35,7 +35,7 @@ final class Tls {
     private volatile Contexts contexts;
 
     /**
-     * What new connections use.
+     * The TLS contexts for new connections.
      *
      * @param stamp the stamp of the files that it was read from
      */
@@ -152,7 +152,7 @@ final class Tls {
 
     /**
      * Closes at once if data waits to be sent, as a connection without TLS does. Otherwise it announces the end first,
-     * which has no meaning here: a link that ends without our own good-bye counts as broken.
+     * which has no meaning here: a link that ends without our own goodbye counts as broken.
      */
     private static final class Sealing extends SslHandler {
 

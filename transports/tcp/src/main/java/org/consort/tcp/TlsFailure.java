@@ -11,7 +11,7 @@ import org.consort.spi.transport.ChannelHandler.ConnectFailure;
  * Explains an exception of a connection that uses TLS.
  *
  * @param refusal the reason that it counts as
- * @param why an explanation for people
+ * @param why a human-readable explanation
  */
 record TlsFailure(ConnectFailure refusal, String why) {
 

@@ -9,10 +9,10 @@ import org.consort.spi.Settings;
 import org.consort.spi.transport.Certificates;
 
 /**
- * Where the certificates are.
+ * The locations of the certificate files.
  *
  * @param keystore file with this node's private key and certificates
- * @param truststore file with the certificates to which those of other nodes have to lead
+ * @param truststore file with the trusted certificates
  * @param password file with the password of both
  */
 record TlsFiles(Path keystore, Path truststore, Path password) {

@@ -10,7 +10,7 @@ import org.consort.links.handshake.HandshakeContext;
 import org.consort.links.handshake.HandshakeFraming;
 
 /**
- * What all parts of one transport share.
+ * The context that all parts of one transport share.
  *
  * @param memory the transport's own pool of direct memory
  * @param tls empty if connections do not use TLS

@@ -135,7 +135,7 @@ class SecureLinkAttackTest {
         return message;
     }
 
-    /** A stranger's connection that repeated a's handshake and received a challenge. */
+    /** An attacker's connection that repeated a's handshake and received a challenge. */
     private Socket challenged() throws IOException {
         Socket socket = dial();
         socket.getOutputStream().write(recorded(0));

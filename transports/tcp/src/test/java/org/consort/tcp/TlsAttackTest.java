@@ -135,7 +135,7 @@ class TlsAttackTest {
         }
     }
 
-    /** Checks that a stranger's node that claims to be a is denied. */
+    /** Checks that an attacker's node that claims to be a is denied. */
     private void denied(TcpTransport stranger) {
         RecordingHandler heard = Nodes.recorder();
         try (stranger) {

@@ -8,10 +8,10 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * What a member tells the group about one communicator. A log entry is a sequence of commands.
+ * A member's log entry about one communicator. A log entry is a sequence of commands.
  *
- * <p>Commands name no operation number. A member's commands stay in order, and it sends {@code RECOVER} after all that concern the failed communicator.
- * So none can arrive late.
+ * <p>Commands name no operation number. A member's commands stay in order, and it sends {@code RECOVER} after all that
+ * concern the failed communicator. So none can arrive late.
  *
  * @param token identifies one call of {@link Collectives#join} at the member
  * @param body depends on the type

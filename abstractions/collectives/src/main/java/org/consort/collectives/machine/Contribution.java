@@ -5,7 +5,7 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * One member's call of an operation, as it stands in the log.
+ * One member's call of an operation, as the log records it.
  *
  * @param length of its data, in bytes
  * @param inline its data if that is small, and otherwise empty

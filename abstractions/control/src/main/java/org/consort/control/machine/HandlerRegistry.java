@@ -250,7 +250,7 @@ final class HandlerRegistry {
         return saved;
     }
 
-    /** Replaces the local state with what another member saved. The caller must call {@link #begin} next. */
+    /** Replaces the local state with another member's saved state. The caller must call {@link #begin} next. */
     void adopt(List<SavedHandlerState> saved) {
         slots.clear();
         types.clear();

@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.control.Handler;
 
-/** The handler of one change type at this member, or what a handler that is registered later will need. Confined to the group's thread. */
+/**
+ * The handler of one change type at this member, or the backlog for a handler that is registered later. Confined to the
+ * group's thread.
+ */
 final class HandlerSlot {
 
     private Optional<Handler> handler = Optional.empty();

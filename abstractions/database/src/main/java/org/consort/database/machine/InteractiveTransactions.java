@@ -83,8 +83,8 @@ final class InteractiveTransactions {
     private record Turn(LockHandle grant, Duration lease, AtomicBoolean isOver) {}
 
     /**
-     * Runs the body once, and again after a conflict. Before the second time, the transaction waits for its turn. So transactions do not disturb each other
-     * again and again.
+     * Runs the body once, and again after a conflict. Before the second time, the transaction waits for its turn. So
+     * transactions do not disturb each other repeatedly.
      */
     private <T> void attempt(Optional<Turn> turn, int left, Attempt<T> of) {
         Transaction.Builder commit = Transaction.builder();
@@ -140,7 +140,7 @@ final class InteractiveTransactions {
         if (turn.isPresent() && turn.get().isOver().getAndSet(true)) {
             lease = lease.multipliedBy(2);
         } else {
-            // It may lose to plain writes again and again. Those that wait go first.
+            // It may lose to plain writes repeatedly. Those that wait go first.
             turn.ifPresent(own -> unlock(own.grant()));
         }
         awaitTurn(recorder.touched(), lease.compareTo(MAX_TURN) < 0 ? lease : MAX_TURN, left, of);
@@ -237,7 +237,7 @@ final class InteractiveTransactions {
     }
 
     /**
-     * What a body needs to run.
+     * The context in which a body runs.
      *
      * @param machine whose worker threads run it
      */

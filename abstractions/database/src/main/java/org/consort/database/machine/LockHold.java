@@ -13,7 +13,7 @@ import org.consort.spi.MalformedException;
 /** A request for locks, which is granted or waits. Group's thread. */
 final class LockHold implements Comparable<LockHold> {
 
-    /** Who needs it. The order is that of the numbers in entries and snapshots. */
+    /** The kind of holder. The order is that of the numbers in entries and snapshots. */
     enum Purpose {
         /** A user, who has the grant. */
         USER,
@@ -87,7 +87,7 @@ final class LockHold implements Comparable<LockHold> {
         return purpose == Purpose.PERMIT ? List.of() : scopes;
     }
 
-    /** What it counts against {@link Limits#SCOPES}. Long keys count more, so that locks can't fill the heap. */
+    /** Its weight against {@link Limits#SCOPES}. Long keys count more, so that locks can't fill the heap. */
     int weight() {
         return scopes.stream()
                 .mapToInt(scope -> 1

@@ -241,7 +241,7 @@ final class LockTable {
     }
 
     /**
-     * What a release did to other requests.
+     * The effect of a release on other requests.
      *
      * @param granted requests that are granted now
      * @param victims requests that were removed, because they would have waited for each other
@@ -402,7 +402,7 @@ final class LockTable {
         }
     }
 
-    /** What blocks a request: at most so many, oldest first. */
+    /** The locks that block a request, oldest first, up to the given number. */
     List<LockHold> blockers(LockHold hold, int most) {
         if (hold.purpose == LockHold.Purpose.PERMIT) {
             return semaphores.blockers(hold).stream().limit(most).toList();
@@ -473,7 +473,10 @@ final class LockTable {
         return seen.contains(hold.owner());
     }
 
-    /** Visits what blocks a scope. Returns false if the scope goes before an earlier request, which is then not visited. */
+    /**
+     * Visits the locks that block a scope. Returns false if the scope goes before an earlier request, which is then not
+     * visited.
+     */
     private static boolean visitBlockers(LockScope scope, Consumer<LockHold> visitor) {
         boolean[] isInOrder = {true};
         anyAhead(scope, other -> {

@@ -9,11 +9,12 @@ import org.consort.spi.model.Entry;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * Measures for how long the log stood still while rows had a time to live, and reports that in an entry. Group's thread.
+ * Measures how long the log was stalled while rows had a time to live, and reports that in an entry. Group's thread.
  *
- * <p>If members have lived through the outage, the one whose tick comes first afterwards reports it, by its monotonic clock. No tick lies in
- * between, so no time counts twice. After a recovery there are only wall clocks. Then all members report, and the shortest outage counts. For
- * its beginning, each member puts its clock into the log from time to time, as an outage of no length.
+ * <p>If members have lived through the outage, the one whose tick comes first afterwards reports it, by its monotonic
+ * clock. No tick lies in between, so no time counts twice. After a recovery there are only wall clocks. Then all
+ * members report, and the shortest outage counts. For its beginning, each member puts its clock into the log from time
+ * to time, as an outage of no length.
  */
 final class OutageMeter {
 

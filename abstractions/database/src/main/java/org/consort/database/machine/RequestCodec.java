@@ -149,7 +149,7 @@ final class RequestCodec {
                 .buffer();
     }
 
-    /** Reports that the log stood still for so long before this index. */
+    /** Reports how long the log was stalled before this index. */
     static ByteBuffer outage(long index, long millis, long clockMillis) {
         return new ByteWriter(32)
                 .putByte(OUTAGE)

@@ -40,7 +40,7 @@ final class StateSnapshot implements Snapshot {
     private final List<Table> tables;
     private final List<TableRows> rows;
     private final MemoryBudget budget;
-    /** What it has reported to the budget; negative once it is closed. */
+    /** The bytes that it has reported to the budget; negative once it is closed. */
     private final AtomicLong keptBytes = new AtomicLong();
 
     /** The rows of a table, which stay even if it is dropped while they are written. */

@@ -20,7 +20,7 @@ final class Table {
     final int hash;
     final long created;
     final LockScopes scopes = new LockScopes();
-    /** Of locks that keep nobody from writing. */
+    /** The scopes of turns, which do not block writers. */
     final LockScopes turns = new LockScopes();
 
     /** By ID. */

@@ -77,7 +77,7 @@ final class TransactionExecutor {
     /** The first rows of a range, and the number of all. */
     record Range(List<RowVersion> rows, long count) {}
 
-    /** What the steps found; see {@link org.consort.database.CommitResult}. */
+    /** The results of the steps; see {@link org.consort.database.CommitResult}. */
     record Results(List<Optional<RowVersion>> rows, List<Boolean> branches, List<Range> ranges) {}
 
     TransactionExecutor(DatabaseState state, Optional<LockHold> lock, Entry entry, RowBudget budget) {

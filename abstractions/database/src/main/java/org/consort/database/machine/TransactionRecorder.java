@@ -83,7 +83,7 @@ final class TransactionRecorder implements TransactionContext {
         return new KeyRange(range.from(), KeyRange.only(last).to());
     }
 
-    /** Where other transactions may disturb this one: what it has read and written. */
+    /** The read and write sets, in which other transactions may conflict with this one. */
     List<LockRequest.Scope> touched() {
         List<LockRequest.Scope> all = new ArrayList<>();
         readRanges.forEach((table, ranges) -> ranges.forEach(range -> all.add(exclusive(table, range))));

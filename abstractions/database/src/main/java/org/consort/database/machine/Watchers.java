@@ -25,7 +25,10 @@ import org.consort.spi.model.WatchCursor;
  */
 final class Watchers {
 
-    /** A state that was adopted from another line of the group: the writes before it may be others, whatever its revision. */
+    /**
+     * A state that was adopted from another line of the group: the writes before it may differ, regardless of its
+     * revision.
+     */
     private static final long OTHER_LINE = -1;
 
     private final LocalRegistry registry;

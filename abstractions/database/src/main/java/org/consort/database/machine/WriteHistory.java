@@ -248,7 +248,7 @@ final class WriteHistory {
         while (low < high) {
             long middle = low + (high - low) / 2;
             RowVersion version = ring.get((int) middle & MASK);
-            // A write that was dropped during this search lies before. Its slot is empty, or has a new write.
+            // A write that was dropped during this search precedes the target. Its slot is empty, or has a new write.
             if (version == null || middle < first || version.revision <= revision) {
                 low = middle + 1;
             } else {

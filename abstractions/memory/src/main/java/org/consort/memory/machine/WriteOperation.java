@@ -11,7 +11,10 @@ import org.consort.spi.memory.AtomicOperation;
 import org.consort.spi.memory.PrimitiveType;
 import org.jspecify.annotations.Nullable;
 
-/** What an entry writes. It is checked as a whole first, and then executed as a whole. One entry at a time, on the group's thread. */
+/**
+ * The writes of one entry. It is checked as a whole first, and then executed as a whole. One entry at a time, on the
+ * group's thread.
+ */
 final class WriteOperation {
 
     /** Bytes in the entry, and where they are written. An atomic operation is in {@link #atomic}. */
@@ -154,7 +157,7 @@ final class WriteOperation {
         }
     }
 
-    /** Is notified of what was written. */
+    /** Receives the written ranges. */
     interface Listener {
         /** @param bytes borrowed for the call */
         void wrote(RegionBytes region, long offset, ByteBuffer bytes);

@@ -150,7 +150,7 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
     void notifyListeners(ServicesStateMachine machine) {
         if (!listeners.isEmpty() && serving().filter(now -> now == machine).isPresent()) {
             Map<String, ServiceInfo> list = machine.list();
-            // One that fails keeps the others from nothing.
+            // A failing listener does not affect the others.
             listeners.forEach(listener -> machine.context().callback(() -> listener.accept(list)));
         }
     }

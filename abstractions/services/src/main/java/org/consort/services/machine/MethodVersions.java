@@ -19,8 +19,9 @@ import org.consort.spi.service.ServiceInterface;
 import org.consort.spi.service.ServiceMethod;
 
 /**
- * Ensures that all objects of a stateful {@code active} service understand each call alike, including those that replay it later. An object
- * that skipped a call would have another state than the others. Replicated state; it is empty for other services.
+ * Ensures that all objects of a stateful {@code active} service interpret each call in the same way, including those
+ * that replay it later. An object that skipped a call would have another state than the others. Replicated state; it is
+ * empty for other services.
  *
  * <p>Methods are named as in requests. A version is a hash of everything that determines how the arguments are decoded.
  */

@@ -34,7 +34,7 @@ final class ObjectStateOffers {
         send(offer, offer.next());
     }
 
-    /** Submits again what was not ordered. */
+    /** Resubmits the chunks that were not ordered. */
     void resubmit() {
         all.values().forEach(offer -> offer.kept().ifPresent(chunk -> send(offer, chunk)));
     }

@@ -93,7 +93,10 @@ final class RegisteredObject {
         return executed;
     }
 
-    /** Set if the member is ejected for this object's results, or the user registers it anew. The object must then load the group's state. */
+    /**
+     * Set if the member is ejected for this object's results, or the user registers it again. The object must then load
+     * the group's state.
+     */
     AtomicBoolean diverged() {
         return diverged;
     }

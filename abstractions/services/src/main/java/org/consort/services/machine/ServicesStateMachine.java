@@ -521,7 +521,10 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         }
     }
 
-    /** Whether this member is in the group, so that its calls are accepted. Listeners hear nothing before. Any thread. */
+    /**
+     * Whether this member is in the group, so that its calls are accepted. Listeners are not notified until then. Any
+     * thread.
+     */
     boolean hasJoined() {
         return joined;
     }

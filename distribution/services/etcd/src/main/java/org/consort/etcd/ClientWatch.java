@@ -122,7 +122,7 @@ final class ClientWatch {
         return true;
     }
 
-    /** Whether the client wants to hear of progress, and has had no event since the last call. */
+    /** Whether the client has requested progress notifications, and has had no event since the last call. */
     boolean takeIdle() {
         boolean wasIdle = isIdle;
         isIdle = true;

@@ -3,7 +3,7 @@ package org.consort.etcd;
 import java.time.Instant;
 
 /**
- * What a client has shown to identify itself.
+ * The credentials that a client has presented.
  *
  * @param token empty if it has sent none
  * @param commonName of its verified certificate; empty if it has none

@@ -99,7 +99,7 @@ enum EtcdError {
         return unwrap(thrown) instanceof NotExecutedException refused && refused.reason() == reason;
     }
 
-    /** What a client is told about a failure. */
+    /** Converts a failure to the error that the client receives. */
     static Status statusOf(Throwable thrown) {
         Throwable cause = unwrap(thrown);
         if (cause instanceof StatusRuntimeException known) {

@@ -40,7 +40,10 @@ import org.consort.etcd.proto.UserRevokeRoleRequest;
 import org.consort.etcd.proto.WatchRequest;
 import org.consort.spi.MemoryShare;
 
-/** The methods of the API, and what all calls have in common: limits, timeouts, and the wish for a leader. Event loop. */
+/**
+ * The methods of the API, and what all calls have in common: limits, timeouts, and the require-leader option. Event
+ * loop.
+ */
 final class Routes {
 
     /** The defaults of etcd. */

@@ -114,7 +114,7 @@ final class Store {
         return group.state() == Group.State.JOINING || awaitsFirstMajority();
     }
 
-    /** Whether this node is out of the group for good, so that its replica no longer changes. */
+    /** Whether this node is out of the group permanently, so that its replica no longer changes. */
     boolean hasLeft() {
         return group.state() == Group.State.LEFT;
     }

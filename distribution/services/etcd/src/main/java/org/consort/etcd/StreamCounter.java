@@ -68,7 +68,7 @@ final class StreamCounter {
         private final int id;
         private final int streamBytes;
 
-        /** What the client has sent, and the call has not got yet. */
+        /** Bytes that the client has sent and that are not yet delivered to the call. */
         private long undeliveredBytes;
 
         /** The memory of the frames that contain it. */

@@ -9,7 +9,7 @@ import org.consort.spi.MalformedException;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.LinkAuthenticator;
 
-/** Encodes a {@link CrashReport}. It is sent in place of a request, by a process that is no node. */
+/** Encodes a {@link CrashReport}. It is sent in place of a request, by a process that is not a node. */
 public final class CrashReportCodec {
 
     /** The longest body. */

@@ -28,6 +28,6 @@ public interface HandshakeContext<C extends GroupChannel> {
     /** Counts handshakes that fail. */
     TransportCounters counters();
 
-    /** Logs what unknown clients do wrong. */
+    /** Logs protocol violations of unknown clients. */
     RateLimitedLog clientWarnings();
 }

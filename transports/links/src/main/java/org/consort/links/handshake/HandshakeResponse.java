@@ -16,7 +16,7 @@ import org.consort.spi.transport.LinkAuthenticator;
  *
  * @param refusal the reason of a refusal; empty if the request is accepted
  * @param who the responding node's member of that group, if there is one
- * @param why an explanation for people
+ * @param why a human-readable explanation
  * @param extension up to 8 numbers that the transport defines, and has to check
  */
 public record HandshakeResponse(

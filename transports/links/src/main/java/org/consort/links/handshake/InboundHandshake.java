@@ -201,7 +201,7 @@ public abstract class InboundHandshake<C extends GroupChannel> {
         }
     }
 
-    /** Answers a crash report only if it was accepted: its sender takes any answer for a yes. */
+    /** Answers a crash report only if it was accepted: its sender treats any response as success. */
     private void report(HandshakeFraming.Message message) {
         done = true;
         try {

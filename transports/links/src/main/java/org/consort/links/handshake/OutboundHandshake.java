@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class OutboundHandshake implements DialAttempt {
 
     /**
-     * What to dial.
+     * The target of the attempt.
      *
      * @param guard authenticates both ends; empty if the group has no security level
      */

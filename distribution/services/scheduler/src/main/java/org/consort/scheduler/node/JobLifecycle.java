@@ -70,7 +70,10 @@ final class JobLifecycle {
         return finished(job, code == 0 ? SUCCEEDED : FAILED, status, now);
     }
 
-    /** Its member has left. It is unknown how far the job came, so it is started again only if its submitter has allowed that. */
+    /**
+     * Its member has left. It is unknown how far the job got, so it is started again only if its submitter has allowed
+     * that.
+     */
     static Job orphaned(Job job, Instant now) {
         return interrupted(job, "member " + job.attempt().orElseThrow().member().name() + " left the group", now);
     }
