@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The rules over what depends on what. */
+/** The dependency rules. */
 final class Dependencies {
 
     private static final String OURS = "org.consort";
@@ -58,8 +58,8 @@ final class Dependencies {
     }
 
     /**
-     * Cycles between packages. One pair of calls is let through: users give {@code Node} machines of their own and start it in a
-     * plain JVM, so the types of users name two of the types of implementers.
+     * Cycles between packages. One exception is allowed: users pass their own machines to {@code Node} and start it in
+     * a plain JVM, so the API refers to two SPI types.
      */
     static List<String> cycles(JavaClasses classes) {
         EvaluationResult result = slices().assignedFrom(new ByPackage())

@@ -35,7 +35,7 @@ class DocumentsTest {
     private static final Pattern EXAMPLE = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL);
     private static final Pattern QUOTED =
             Pattern.compile("<!-- (\\S+) -->\\n```(?:java|xml)\\n(.*?)```", Pattern.DOTALL);
-    /** The last column of a table, if only types stand in it. */
+    /** The last column of a table, if it contains only types. */
     private static final Pattern CHECKERS = Pattern.compile("\\| ((?:`[A-Z]\\w+`(?:, )?)+) \\|\\n");
 
     private static final String AROUND = """

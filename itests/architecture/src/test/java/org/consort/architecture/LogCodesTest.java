@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** What the host, the transports and the objects warn of can be looked up. */
+/** Every warning of the host, the transports and the objects has a documented code. */
 class LogCodesTest {
 
     private static final Pattern SAID = Pattern.compile("\\b(?:LOG|log)\\.(?:warn|error)\\(\\s*(.{0,40})");

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One module of the reactor, as it lies on disk.
+ * One module of the reactor.
  *
  * @param path its folder, relative to the root, with {@code /}
  * @param folder the same, absolute

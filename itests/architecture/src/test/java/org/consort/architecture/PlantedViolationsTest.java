@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A rule that catches nothing is no rule: each one here is tried on what it has to catch. */
+/** Checks that each rule catches a planted violation. */
 class PlantedViolationsTest {
 
     @ParameterizedTest

@@ -69,7 +69,7 @@ final class Purity {
 
     private Purity() {}
 
-    /** What a machine uses that it may not. */
+    /** The forbidden APIs that a machine uses. */
     static List<String> violations(Iterable<JavaClass> classes) {
         List<String> wrong = new ArrayList<>();
         for (JavaClass type : classes) {

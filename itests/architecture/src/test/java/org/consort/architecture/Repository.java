@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The repository that these tests stand in. Its modules are read from the poms, so a new one is checked unasked. */
+/** The repository that contains these tests. Modules are read from the POMs, so new ones are checked automatically. */
 final class Repository {
 
     private static final Pattern MODULE = Pattern.compile("<module>([^<]+)</module>");
@@ -47,7 +47,7 @@ final class Repository {
         }
     }
 
-    /** A path as people read it: from the root, with {@code /}. */
+    /** A path relative to the root, with {@code /} as the separator. */
     static String name(Path file) {
         Path root = root();
         return (file.startsWith(root) ? root.relativize(file) : file).toString().replace('\\', '/');

@@ -25,13 +25,13 @@ import javax.tools.ToolProvider;
  * A Java file as the compiler's parser sees it.
  *
  * @param name from the root of the repository
- * @param text the whole of it
+ * @param text its content
  * @param unit its tree
  * @param docs gives the Javadoc of a tree
  */
 record SourceFile(String name, String text, CompilationUnitTree unit, DocTrees docs) {
 
-    /** A type and where it stands. */
+    /** A type and its location. */
     record TypeSite(SourceFile file, ClassTree tree, TreePath path) {
 
         boolean isRecord() {
@@ -47,7 +47,7 @@ record SourceFile(String name, String text, CompilationUnitTree unit, DocTrees d
         }
     }
 
-    /** A method or constructor and where it stands. */
+    /** A method or constructor and its location. */
     record MethodSite(TypeSite owner, MethodTree tree, TreePath path) {
 
         boolean isOverride() {
@@ -119,7 +119,7 @@ record SourceFile(String name, String text, CompilationUnitTree unit, DocTrees d
         return found;
     }
 
-    /** The methods that are written out: not those that a record or an enum gets by itself. */
+    /** The explicitly declared methods, without the implicit ones of records and enums. */
     List<MethodSite> methods() {
         List<MethodSite> found = new ArrayList<>();
         for (TypeSite type : types()) {

@@ -17,7 +17,7 @@ import javax.lang.model.element.Modifier;
 import org.consort.architecture.SourceFile.MethodSite;
 import org.consort.architecture.SourceFile.TypeSite;
 
-/** The rules over Java sources: each takes files and answers with what is wrong in them. */
+/** The rules for Java sources. Each takes files and returns their violations. */
 final class Sources {
 
     /** Longer files are reported, not refused. */
@@ -126,7 +126,7 @@ final class Sources {
                                 TESTS.contains(annotation.getAnnotationType().toString()));
     }
 
-    /** A comment of tags alone promises nothing. */
+    /** A comment with only tags has no summary. */
     static boolean lacksSummary(SourceFile file, TreePath path) {
         DocCommentTree comment = file.docs().getDocCommentTree(path);
         return comment == null || comment.getFirstSentence().isEmpty();
@@ -163,7 +163,7 @@ final class Sources {
         return wrong;
     }
 
-    /** Whether a type or method, and all that it stands in, can be seen from other packages. */
+    /** Whether a type or method, and all its enclosing types, are visible from other packages. */
     private static boolean isPublic(TreePath path) {
         for (TreePath at = path; at != null; at = at.getParentPath()) {
             if (at.getLeaf() instanceof ClassTree type && !isPublic(type.getModifiers(), at)) {

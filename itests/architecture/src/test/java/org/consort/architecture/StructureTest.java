@@ -20,7 +20,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** The layers stay layers. One instance, and nothing static, so that an error while classes are loaded is reported as it is. */
+/**
+ * Checks the layering. One instance, and nothing static, so that an error while classes are loaded is reported as it
+ * is.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StructureTest {
 
@@ -162,7 +165,7 @@ class StructureTest {
         assertEquals(Set.of(), imported, "a part that bundles take along needs -conditionalpackage");
     }
 
-    /** Packages of ours in such a header. What is quoted are versions, and packages that others use. */
+    /** Consort's packages in such a header. Skips quoted text, which contains versions and used packages. */
     private static Set<String> packages(Module module, String header) {
         String value = module.manifest().getMainAttributes().getValue(header);
         Matcher name = OURS.matcher(value == null ? "" : value.replaceAll("\"[^\"]*\"", ""));

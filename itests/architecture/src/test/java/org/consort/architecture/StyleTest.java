@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** What the contribution guide asks of every source file, as far as a machine can tell. */
+/** The rules of the contribution guide that can be checked automatically. */
 class StyleTest {
 
     private static final List<SourceFile> MAIN = Sources.of(Repository.modules(), Module::mainSources);

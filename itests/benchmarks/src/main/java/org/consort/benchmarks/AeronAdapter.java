@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Aeron Cluster: media driver, archive, consensus module, service and one cluster client in each member's JVM. Deliveries are
- * what the local service gets. Threads of a member: driver, archive, module, service.
+ * Aeron Cluster: media driver, archive, consensus module, service and one cluster client in each member's JVM.
+ * Deliveries are counted at the local service. Threads of a member: driver, archive, module, service.
  */
 final class AeronAdapter implements ProductAdapter {
 
@@ -40,7 +40,7 @@ final class AeronAdapter implements ProductAdapter {
     private final ClusteredMediaDriver driver;
     private final ClusteredServiceContainer container;
     private final AeronCluster client;
-    // The client is made for one thread; the sender and the one that polls take turns.
+    // The client is not thread-safe, so the sender and the poller share this lock.
     private final ReentrantLock clientLock = new ReentrantLock();
     private final UnsafeBuffer wrapped = new UnsafeBuffer(new byte[0]);
     private final Thread poller = new Thread(this::poll, "egress");

@@ -21,7 +21,7 @@ import org.agrona.concurrent.NoOpLock;
 import org.agrona.concurrent.SleepingIdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
-/** How the parts of one Aeron Cluster member are set up, so that they fit on few cores and find each other. */
+/** Configures the components of one Aeron Cluster member for a machine with few cores. */
 final class AeronContexts {
 
     private static final int SOCKET_BUFFER = 2 << 20;

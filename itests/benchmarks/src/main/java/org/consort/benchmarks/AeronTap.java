@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** A clustered service without state, which only looks at what is delivered. */
+/** A stateless clustered service that only observes deliveries. */
 final class AeronTap implements ClusteredService {
 
     private final ProductAdapter.Sink sink;

@@ -3,14 +3,13 @@ package org.consort.benchmarks;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** Waiting for a moment or a condition. */
+/** Waits for a point in time or for a condition. */
 final class Await {
 
     private static final long POLL_NANOS = 5_000_000;
 
     private Await() {}
 
-    /** Something that becomes true. */
     @FunctionalInterface
     interface Condition {
         boolean holds();
@@ -27,7 +26,7 @@ final class Await {
         }
     }
 
-    /** Whether the condition came to hold within the limit. */
+    /** Returns whether the condition became true within the limit. */
     static boolean within(Duration limit, Condition condition) {
         long end = System.nanoTime() + limit.toNanos();
         while (!condition.holds()) {

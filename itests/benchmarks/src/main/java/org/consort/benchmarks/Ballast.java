@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Memory that is touched before a run and given back evenly while it lasts. In a virtual machine whose host backs pages on first touch, a log in
- * memory would otherwise pay for that at each new page.
+ * Memory that is touched before a run and released gradually during it. In a virtual machine whose host backs pages on
+ * first touch, a log in memory would otherwise pay for that at each new page.
  */
 final class Ballast {
 
@@ -48,7 +48,7 @@ final class Ballast {
     private void shrink(long startNanos, long durationNanos) {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             for (int i = 0; i < STEPS; i++) {
-                // A step ahead of the log, which must find the pages.
+                // Stay one step ahead of the log, so that freed pages are available to it.
                 Await.sleepUntil(startNanos + durationNanos * (i - STEPS / 100) / STEPS);
                 channel.truncate(mebibytes * (STEPS - 1 - i) / STEPS * MEBIBYTE);
             }

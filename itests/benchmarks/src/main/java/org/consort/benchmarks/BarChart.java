@@ -3,7 +3,7 @@ package org.consort.benchmarks;
 import java.util.List;
 import java.util.Locale;
 
-/** Draws measured values as SVG: a bar for each median, and a line from the least to the most. */
+/** Draws measured values as SVG: a bar for each median, and a line from the minimum to the maximum. */
 final class BarChart {
 
     private static final int WIDTH = 950;
@@ -23,14 +23,14 @@ final class BarChart {
               @media (prefers-color-scheme: light) { text { fill: #57606a } .title { fill: #32383f } }
             """;
 
-    /** What is shown in which colour: Consort, another product, or what the machine can do at all. */
+    /** Determines the colour of a bar: Consort, another product, or the hardware limit. */
     enum Category {
         OURS,
         OTHERS,
         LIMIT
     }
 
-    /** A measured value; the three in one unit. */
+    /** A measurement. Minimum, median and maximum have the same unit. */
     record Bar(String label, Category category, double min, double median, double max) {}
 
     /** Values that can be compared. */
@@ -87,7 +87,7 @@ final class BarChart {
         }
     }
 
-    /** With as many digits as mean something. */
+    /** Formats a value with only its significant digits. */
     static String format(double value) {
         return String.format(Locale.ROOT, value >= 100 ? "%,.0f" : "%.1f", value);
     }

@@ -66,7 +66,7 @@ public final class Bench {
         return new GroupRun(RunPlan.of(words), folders)::run;
     }
 
-    /** Enough to tell which run of a batch failed. */
+    /** Identifies the run of a batch that failed. */
     private static ResultLine kindOf(List<String> words) {
         ResultLine line = new ResultLine().add("peer", words.get(0)).add("work", words.get(1));
         if (!words.get(0).equals("http")) {

@@ -40,7 +40,7 @@ final class BenchmarkMember {
         sender = new Sender(adapter, window, location.index(), plan.size());
     }
 
-    /** Arguments: index, base port, folder, and the words of the run. */
+    /** Arguments: index, base port, folder, and the arguments of the run. */
     public static void main(String[] arguments) {
         PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
         System.setOut(System.err);
@@ -104,7 +104,7 @@ final class BenchmarkMember {
         }
         long from = startNanos + plan.warmNanos();
         long until = from + plan.measuredNanos();
-        // Once before the measurement, since the first time loads classes.
+        // Called once before the measurement, to load classes.
         count();
         Await.sleepUntil(from);
         meter.latencies().measure(true);
@@ -148,7 +148,7 @@ final class BenchmarkMember {
 
     private ResultLine result(Count before, Count after) {
         double seconds = (after.nanos - before.nanos) / 1e9;
-        // A read that orders: what the deliveries have written before is visible after it.
+        // A volatile read, which makes the writes of earlier deliveries visible.
         meter.total();
         ResultLine line = new ResultLine();
         after.disruptions.forEach((key, count) -> line.add(key, count - before.disruptions.getOrDefault(key, 0L)));

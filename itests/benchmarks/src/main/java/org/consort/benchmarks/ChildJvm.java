@@ -40,7 +40,7 @@ final class ChildJvm {
         return start(command(main, flags, arguments), errors);
     }
 
-    /** Starts a command that becomes a JVM. */
+    /** Starts a command that execs a JVM. */
     static ChildJvm start(List<String> command, File errors) throws IOException {
         return new ChildJvm(new ProcessBuilder(command).redirectError(errors).start());
     }
@@ -85,12 +85,15 @@ final class ChildJvm {
         return process.toHandle();
     }
 
-    /** By SIGKILL: it is given no chance to say goodbye. Returns when it is gone. */
+    /** Kills it with SIGKILL, and waits until it has exited. */
     void kill() {
         process.destroyForcibly().onExit().join();
     }
 
-    /** Freezes it and its child processes for so long, as happens when a machine is migrated or swaps: by signals, which only Unix has. */
+    /**
+     * Suspends it and its child processes for the given time, as a VM migration or swapping would. Uses signals, so it
+     * works only on Unix.
+     */
     void freeze(Duration time) throws IOException, InterruptedException {
         signal("-STOP");
         Await.sleepUntil(System.nanoTime() + time.toNanos());
@@ -101,7 +104,7 @@ final class ChildJvm {
         String pids = Stream.concat(Stream.of(handle()), process.descendants())
                 .map(each -> String.valueOf(each.pid()))
                 .collect(Collectors.joining(" "));
-        // The shell's own: not every machine has a program of that name.
+        // Use the shell builtin, because not every machine has a kill executable.
         Process kill = new ProcessBuilder("sh", "-c", "kill " + name + " " + pids).start();
         if (kill.waitFor() != 0) {
             throw new IOException("kill " + name + " did not work");

@@ -39,7 +39,7 @@ final class ConsortAdapter implements ProductAdapter {
     private final Group group;
     private final Tap tap;
     private final Options options;
-    /** Wraps the array that is submitted again and again, by one thread. */
+    /** Wraps the array that the sending thread reuses for every submission. */
     private ByteBuffer submitted = ByteBuffer.allocate(0);
 
     private ConsortAdapter(MemberLocation location, String protocol, Sink sink)
@@ -53,7 +53,7 @@ final class ConsortAdapter implements ProductAdapter {
         Await.until(STARTUP_TIMEOUT, "a leader", () -> ConsortSettings.knowsLeader(group));
     }
 
-    /** Members that order by this protocol. */
+    /** Creates members that use this protocol. */
     static Factory over(String protocol) {
         return (location, sink) -> new ConsortAdapter(location, protocol, sink);
     }
@@ -110,7 +110,7 @@ final class ConsortAdapter implements ProductAdapter {
         node.close();
     }
 
-    /** A model without state, which only looks at what is applied. */
+    /** A stateless model that only observes the applied entries. */
     private static final class Tap implements ModelFactory, Model {
 
         private final Sink sink;

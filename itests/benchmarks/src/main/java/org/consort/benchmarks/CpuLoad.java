@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What the machine and some of its processes have done so far, in clock ticks of the kernel and in nanoseconds of CPU.
+ * The CPU time used so far by the machine, in kernel ticks, and by some of its processes, in nanoseconds.
  *
  * @param known false where there is no {@code /proc/stat}
  */
@@ -32,12 +32,12 @@ record CpuLoad(
                 true, ticks[0] + ticks[1], ticks[2], ticks[5] + ticks[6], ticks[3] + ticks[4], ticks[7], nanos, driver);
     }
 
-    /** Cores that the processes took since then. */
+    /** The average number of cores that the processes have used since the earlier sample. */
     double coresSince(CpuLoad before, double nanos) {
         return (oursNanos - before.oursNanos) / nanos;
     }
 
-    /** How the machine spent the time since then; other_cores is what went to others than the run. */
+    /** The machine's CPU usage since the earlier sample; other_cores is the usage of processes outside the run. */
     ResultLine since(CpuLoad before, double nanos) {
         ResultLine line = new ResultLine().add("cpu_cores", coresSince(before, nanos), 2);
         if (!known) {

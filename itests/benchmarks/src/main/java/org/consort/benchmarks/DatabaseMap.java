@@ -21,7 +21,7 @@ final class DatabaseMap implements ReplicatedMap {
 
     private final Database database;
 
-    /** Makes the table, if no other member has. */
+    /** Creates the table unless it exists. */
     DatabaseMap(Database database) throws ExecutionException, InterruptedException {
         this.database = database;
         Outcome<Long> made = Outcome.of(database.create(TABLE)).get();

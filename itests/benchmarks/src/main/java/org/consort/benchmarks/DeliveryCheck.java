@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** What the members have delivered when nobody sends any more: the check at the end of every run. */
+/** Checks the members' deliveries at the end of every run, after all senders have stopped. */
 final class DeliveryCheck {
 
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
@@ -46,7 +46,7 @@ final class DeliveryCheck {
                 .add("refused", sum("refused"));
     }
 
-    /** Messages that are missing everywhere leave the order of the others the same; they are bad and lost. */
+    /** Messages that all members lack do not affect the order of the others. They count as bad and lost. */
     private String order() {
         boolean differs = tallies.stream().anyMatch(tally -> tallies.stream().anyMatch(other -> differ(tally, other)));
         return differs ? "DIFFERS" : haveSame(tallies, "total") ? "same" : "unfinished";

@@ -24,7 +24,7 @@ final class EtcdAdapter implements ProductAdapter {
     private static final int CLIENTS = 0;
     private static final int SERVERS = 1;
     private static final int ROWS_LIMIT_BYTES = 1 << 28;
-    // What a server says of itself.
+    // Field numbers of a server's status response.
     private static final int HEADER = 1;
     private static final int LEADER = 4;
     private static final int MEMBER_ID = 2;

@@ -22,7 +22,7 @@ final class EtcdMap implements ReplicatedMap {
 
     private static final String KEYS = "bench/";
     private static final String BEHIND_KEYS = "bench0";
-    // Of a request to put a row or read a range, of an answer, and of a row in it.
+    // Field numbers of the put and range requests, their responses, and a row.
     private static final int KEY = 1;
     private static final int VALUE = 2;
     private static final int RANGE_END = 2;
@@ -42,7 +42,7 @@ final class EtcdMap implements ReplicatedMap {
         this.channel = channel;
     }
 
-    /** A call with one answer. */
+    /** A unary call. */
     static MethodDescriptor<UnknownFieldSet, UnknownFieldSet> method(String name) {
         return MethodDescriptor.<UnknownFieldSet, UnknownFieldSet>newBuilder()
                 .setType(MethodDescriptor.MethodType.UNARY)
@@ -52,13 +52,13 @@ final class EtcdMap implements ReplicatedMap {
                 .build();
     }
 
-    /** A number in a message; 0 if it has none, as the format wants it. */
+    /** A numeric field of a message; 0 if it is absent, as Protobuf specifies. */
     static long number(UnknownFieldSet message, int field) {
         List<Long> all = message.getField(field).getVarintList();
         return all.isEmpty() ? 0 : all.get(0);
     }
 
-    /** A message within a message. */
+    /** A nested message. */
     static UnknownFieldSet message(UnknownFieldSet outer, int field) {
         List<ByteString> all = outer.getField(field).getLengthDelimitedList();
         return all.isEmpty() ? UnknownFieldSet.getDefaultInstance() : read(all.get(0));
@@ -96,7 +96,7 @@ final class EtcdMap implements ReplicatedMap {
 
             @Override
             public void onCompleted() {
-                // It has had its answer.
+                // The call has already completed.
             }
         });
         return done::get;

@@ -3,7 +3,7 @@ package org.consort.benchmarks;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** When each delivery came and when it was sent: what a failure did to them. One writer at a time. */
+/** Records the send and delivery time of each message, to measure the effect of a failure. One writer at a time. */
 final class FailureLog {
 
     private static final int LIMIT = 2_000_000;
@@ -29,9 +29,9 @@ final class FailureLog {
     }
 
     /**
-     * When the first message was delivered that was sent after this.
+     * The delivery time of the first message that was sent after the failure.
      *
-     * @param gone when the process was seen to be gone: what was sent before may have passed through it
+     * @param gone when the process was seen to have exited; earlier messages may have passed through it
      */
     OptionalLong recovered(long gone) {
         int known = count.get();
@@ -48,7 +48,7 @@ final class FailureLog {
         return longest(failedAt, Long.MAX_VALUE, 1);
     }
 
-    /** The longest pause that ended before it, once the JVMs were warm: pauses as long as this mean nothing. */
+    /** The longest pause between the warm-up and the failure. Pauses up to this length are noise. */
     long priorGapNanos(long failedAt) {
         return longest(Long.MIN_VALUE, failedAt, COLD);
     }

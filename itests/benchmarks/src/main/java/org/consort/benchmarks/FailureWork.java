@@ -3,7 +3,7 @@ package org.consort.benchmarks;
 import java.io.IOException;
 import java.util.List;
 
-/** The work that kills a member and measures how long the others are held up. */
+/** The workload that kills a member and measures how long the others stall. */
 final class FailureWork {
 
     private static final long POLL_NANOS = 200_000_000;
@@ -29,7 +29,7 @@ final class FailureWork {
         long killedAt = System.nanoTime();
         members.kill(victim);
         long goneAt = System.nanoTime();
-        // Questions take CPU from the survivors.
+        // Polling takes CPU time from the survivors.
         Await.sleepUntil(goneAt + POLL_NANOS);
         CpuLoad before = CpuLoad.now(members.processes());
         watch(killedAt, goneAt);

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** When deliveries paused, and for how long. One writer at a time. */
 final class GapLog {
 
-    /** Shorter ones are not kept: they come by the thousand. */
+    /** Shorter gaps are too frequent to record. */
     static final long MIN_NANOS = 100_000;
 
     private final AtomicInteger count = new AtomicInteger();
@@ -14,7 +14,7 @@ final class GapLog {
     private long[] end = new long[1 << 12];
     private long last;
 
-    /** Something was delivered now. */
+    /** Records a delivery. */
     void delivered(long nowNanos) {
         long before = last;
         last = nowNanos;
@@ -34,7 +34,9 @@ final class GapLog {
         count.set(next + 1);
     }
 
-    /** The longest that overlaps this time, whole; 0 if all were shorter than {@link #MIN_NANOS}. */
+    /**
+     * The full length of the longest gap that overlaps this interval; 0 if all were shorter than {@link #MIN_NANOS}.
+     */
     long longest(long from, long until) {
         int known = count.get();
         long longest = 0;

@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.DoubleStream;
 
-/** One run on one group, from its start to its line. */
+/** One benchmark run on one group, which produces one result line. */
 final class GroupRun {
 
     private static final long HEADSTART_NANOS = 300_000_000;
@@ -21,7 +21,7 @@ final class GroupRun {
     }
 
     /**
-     * Runs it. Failures inside the group that the line reports are a result, too.
+     * Performs the run. Failures inside the group are reported in the result line.
      *
      * @throws IOException if the group did not come up, or a member failed that was not to be killed
      */
@@ -57,7 +57,7 @@ final class GroupRun {
         }
     }
 
-    /** What kind of run it is: lines that begin alike can be compared. */
+    /** The parameters of the run. Lines with the same prefix are comparable. */
     private ResultLine head() {
         ResultLine line = new ResultLine()
                 .add("peer", plan.product().word())
@@ -75,7 +75,7 @@ final class GroupRun {
 
     private ResultLine measured(MemberProcesses members, long start) throws IOException, InterruptedException {
         long from = start + plan.warmNanos();
-        // Once before the measurement, since the first time loads classes.
+        // Called once before the measurement, to load classes.
         CpuLoad.now(members.processes());
         Await.sleepUntil(from);
         CpuLoad before = CpuLoad.now(members.processes());
@@ -110,7 +110,7 @@ final class GroupRun {
                 .addAll(after.since(before, plan.measuredNanos()));
     }
 
-    /** Of the worst sender. */
+    /** The latency of the slowest sender. */
     private static ResultLine latency(List<ResultLine> results) {
         ResultLine worst = results.stream()
                 .filter(result -> result.count("timed") > 0)

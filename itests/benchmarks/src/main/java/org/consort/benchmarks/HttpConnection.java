@@ -8,8 +8,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A connection to the HTTP API of a node on this machine, kept open for one request after the other. It does as little
- * as it can, since it shares the cores with the nodes.
+ * A connection to the HTTP API of a node on this machine, reused for sequential requests. It does as little as it can,
+ * since it shares the cores with the nodes.
  */
 final class HttpConnection implements Closeable {
 
@@ -31,9 +31,9 @@ final class HttpConnection implements Closeable {
     }
 
     /**
-     * The body of the answer to a request, for example {@code GET /v1/groups}.
+     * Sends a request, for example {@code GET /v1/groups}, and returns the response body.
      *
-     * @throws IOException if the status is not 200; says what it is
+     * @throws IOException with the status, if that is not 200
      */
     String request(String request, String body) throws IOException {
         socket.getOutputStream()

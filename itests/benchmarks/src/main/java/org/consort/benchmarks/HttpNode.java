@@ -17,10 +17,10 @@ import java.util.regex.Pattern;
  */
 record HttpNode(Process process, int port) {
 
-    /** How far {@code consort create} puts the API's port from the group's port. */
+    /** The offset of the API's port from the group's port, as {@code consort create} sets it. */
     static final int HTTP_OFFSET = 80;
 
-    /** Makes a home and starts a container in it. */
+    /** Creates a home and starts a container in it. */
     static HttpNode start(Path distribution, Path home, int port, String seeds)
             throws IOException, InterruptedException {
         File log = new File(home + ".log");
@@ -47,7 +47,7 @@ record HttpNode(Process process, int port) {
                 .start();
     }
 
-    /** A number of the group's statistics; -1 as long as there is none. */
+    /** A numeric statistic of the group; -1 while it is unavailable. */
     long statistic(String name) {
         try (HttpConnection connection = new HttpConnection(port)) {
             String all = connection.request("GET /v1/groups/main/statistics", "");
@@ -55,7 +55,7 @@ record HttpNode(Process process, int port) {
                     .matcher(all);
             return value.find() ? Long.parseLong(value.group(1)) : -1;
         } catch (IOException e) {
-            // It is starting. One that is gone fails the run by its requests.
+            // The node is still starting. If it has died, its requests fail the run.
             return -1;
         }
     }

@@ -30,7 +30,7 @@ final class HttpRun {
     /**
      * Reads {@code WORK [k=v...]}.
      *
-     * @throws IllegalArgumentException if it makes no sense; says what would
+     * @throws IllegalArgumentException if the arguments are invalid
      */
     static HttpRun of(List<String> words, RunFolders folders) {
         if (words.isEmpty()) {
@@ -105,7 +105,7 @@ final class HttpRun {
                 .addAll(after.since(before, measured));
     }
 
-    /** Of all members. */
+    /** Sums a statistic over all members. */
     private long sum(String statistic) {
         return nodes.stream().mapToLong(node -> node.statistic(statistic)).sum();
     }

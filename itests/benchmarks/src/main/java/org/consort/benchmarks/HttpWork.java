@@ -2,15 +2,15 @@ package org.consort.benchmarks;
 
 import java.io.IOException;
 
-/** What clients of the HTTP API ask for, again and again: small things all. */
+/** The small requests that clients of the HTTP API repeat. */
 enum HttpWork {
     /** A message to the group. */
     SUBMIT,
-    /** A row of the database is written. */
+    /** Writes a row of the database. */
     PUT,
-    /** It is read, linearizably. */
+    /** Reads a row linearizably. */
     GET,
-    /** The three in turn. */
+    /** Alternates between the other three. */
     MIXED;
 
     static final int ROWS = 100;
@@ -19,7 +19,7 @@ enum HttpWork {
     private static final String ROW = GROUP + "/tables/bench/row?key=";
     private static final String VALUE = "twelve chairs, and a table for them";
 
-    /** Makes the rows. */
+    /** Creates the rows. */
     static void prepare(HttpConnection connection) throws IOException {
         connection.request("PUT " + GROUP + "/tables/bench", "");
         for (int row = 0; row < ROWS; row++) {
@@ -27,7 +27,7 @@ enum HttpWork {
         }
     }
 
-    /** Does it once more; the number counts the times. */
+    /** Sends the request with this sequence number. */
     void execute(HttpConnection connection, int number) throws IOException {
         switch (this) {
             case SUBMIT -> connection.request("POST " + GROUP + "/messages", VALUE);

@@ -109,7 +109,7 @@ final class JGroupsRaftAdapter implements ProductAdapter {
 
     private record Machine(Sink sink) implements StateMachine {
 
-        // The product's own sign for "nothing to return".
+        // The product's marker for an empty result.
         @SuppressWarnings("NullAway")
         @Override
         public byte[] apply(byte[] data, int offset, int length, boolean serialize) {

@@ -10,14 +10,14 @@ final class JGroupsStack {
 
     static final Set<String> OPTIONS = Set.of("nodelay", "bundler", "vthreads", "credits");
 
-    /** Where it finds SLF4J, it writes out the text of each message that it would only log for tracing. */
+    /** With SLF4J on the class path, JGroups formats every trace message, even if it is not logged. */
     static final List<String> JVM_FLAGS = List.of("-Djgroups.use.jdk_logger=true");
 
     private static final long SETTLING_NANOS = 1_000_000_000;
 
     private JGroupsStack() {}
 
-    /** SEQUENCER sends one message at a time while its view is new: that is no part of what is measured. */
+    /** SEQUENCER sends one message at a time while its view is new: that period is excluded from the measurement. */
     static void settle() {
         Await.sleepUntil(System.nanoTime() + SETTLING_NANOS);
     }

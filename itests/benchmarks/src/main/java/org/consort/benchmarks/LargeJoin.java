@@ -19,10 +19,11 @@ import org.consort.NodeSettings;
 import org.consort.NotExecutedException;
 
 /**
- * How long a join with a large state takes, and what the others notice: {@code LargeJoin region|table PROTOCOL MIB [HEAP_MIB [WRITERS...]]}.
- * Two processes have the state, and the second writes a little of it all the time, in so many threads (one by default). For each number of
- * writers, a new process joins five times. The last one is then frozen until it has to rejoin. Each has a heap that is half as large again as the state, unless said otherwise; the heap is touched
- * beforehand, and collected in short pauses.
+ * How long a join with a large state takes, and what the others notice: {@code LargeJoin region|table PROTOCOL MIB
+ * [HEAP_MIB [WRITERS...]]}. Two processes have the state, and the second writes a little of it all the time, in the
+ * given number of threads (one by default). For each number of writers, a new process joins five times. The last one is
+ * then frozen until it has to rejoin. Each has a heap that is half as large again as the state, by default; the heap is
+ * touched beforehand, and collected in short pauses.
  */
 public final class LargeJoin {
 
@@ -45,7 +46,9 @@ public final class LargeJoin {
     private final List<String> words;
     private final List<ChildJvm> members = new ArrayList<>();
     private final List<File> errors = new ArrayList<>();
-    /** Of its own: members that were killed leave files, and wait for each other if they find them. */
+    /**
+     * A separate folder: killed members leave files behind, and new members that find them would wait for each other.
+     */
     private final RunFolders folders = RunFolders.configured(true);
 
     private final HiccupMeter hiccups = new HiccupMeter();
@@ -117,7 +120,7 @@ public final class LargeJoin {
         members.get(1).send("WRITE " + writers);
     }
 
-    /** Next to the longest write, this says how late a sleeping thread woke up: so much was due to the machine. */
+    /** Reports the longest write, and the longest hiccup, which is the part that is due to the machine. */
     private String stop() throws IOException, InterruptedException {
         return ask(1, "STOP") + " sleeper_ms=" + hiccups.longest() / MILLI;
     }
@@ -130,7 +133,7 @@ public final class LargeJoin {
     private void launch() throws IOException, InterruptedException {
         int heap = words.size() > 3 ? Integer.parseInt(words.get(3)) : Integer.parseInt(words.get(2)) * 3 / 2;
         List<String> arguments = new ArrayList<>(words.subList(0, 3));
-        // Each joiner has a new name, because the group delays a node that fails again and again.
+        // Each joiner has a new name, because the group delays a node that fails repeatedly.
         arguments.add(String.valueOf(errors.size()));
         File error = File.createTempFile("large-join-" + members.size() + "-", ".err");
         errors.add(error);
@@ -153,7 +156,7 @@ public final class LargeJoin {
         return members.get(member).await(order, LIMIT);
     }
 
-    /** Wants to wake up every millisecond. */
+    /** Measures pauses of the machine by waking up every millisecond. */
     private static final class HiccupMeter extends Thread {
 
         private final AtomicLong longestNanos = new AtomicLong();
@@ -171,7 +174,7 @@ public final class LargeJoin {
             }
         }
 
-        /** The longest that it woke up too late since the last call, in nanoseconds. */
+        /** The longest wake-up delay since the last call, in nanoseconds. */
         long longest() {
             return longestNanos.getAndSet(0);
         }
@@ -252,7 +255,7 @@ public final class LargeJoin {
                     && group.view().contains(self);
         }
 
-        /** A write that is rejected is tried again, as a program would: that is part of what it takes. */
+        /** Retries a rejected write, as an application would. Retries count towards the latency. */
         private void touch(long number) {
             while (writes) {
                 try {

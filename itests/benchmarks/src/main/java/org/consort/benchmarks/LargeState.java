@@ -16,7 +16,7 @@ import org.consort.memory.NumberType;
 import org.consort.memory.Region;
 import org.consort.memory.Session;
 
-/** A state of so many mebibytes that a group replicates. */
+/** A replicated state of a given size in mebibytes. */
 interface LargeState {
 
     int MEBIBYTE = 1 << 20;
@@ -30,16 +30,16 @@ interface LargeState {
         };
     }
 
-    /** Writes all of it. */
+    /** Writes the whole state. */
     void fill();
 
-    /** Writes a little of it, another part for each number, and returns when that is done. */
+    /** Writes a small part, selected by the number, and waits for the write to complete. */
     void touch(long number);
 
     /** How many mebibytes this member has, once it has everything that was acknowledged to anybody. */
     long size();
 
-    /** A region; a touch is an addition, and each in another chunk as long as there are some. */
+    /** A region. Each touch is an addition, and touches cycle through the chunks. */
     record OfMemory(Memory memory, int mebibytes) implements LargeState {
 
         private static final String NAME = "large";
@@ -97,8 +97,7 @@ interface LargeState {
 
         @Override
         public void touch(long number) {
-            // Rows far from each other, and all of them in the end: the factor and their number have no divisor in
-            // common.
+            // Visits distant rows, and eventually all of them, because the factor and the row count are coprime.
             long row = number * 65_537 % ((long) mebibytes * ROWS);
             database.put(NAME, Key.of(row), new byte[ROW]).join();
         }

@@ -3,9 +3,9 @@ package org.consort.benchmarks;
 import org.HdrHistogram.Histogram;
 
 /**
- * How long one thread's operations took, in nanoseconds, of those that ended while it was measured. The others are recorded as
- * well, but elsewhere: were nothing recorded before, the JVM would throw away the compiled code of every member in the very
- * moment when the measurement begins.
+ * The latencies of one thread's operations that ended during the measurement, in nanoseconds. Other operations go to a
+ * separate histogram: if nothing were recorded during the warm-up, the JVM would deoptimize every member just as the
+ * measurement begins.
  */
 final class Latencies {
 
@@ -15,12 +15,12 @@ final class Latencies {
     private final Histogram others = histogram();
     private volatile Histogram current = others;
 
-    /** An empty one that takes all that these take. */
+    /** Returns an empty histogram with the same range. */
     static Histogram histogram() {
         return new Histogram(MAX_NANOS, 3);
     }
 
-    /** Starts or stops counting them. */
+    /** Starts or stops the measurement. */
     void measure(boolean count) {
         current = count ? measured : others;
     }
@@ -29,7 +29,7 @@ final class Latencies {
         current.recordValue(Math.min(Math.max(0, nanos), MAX_NANOS));
     }
 
-    /** To be read when a later write of the recording thread has been seen. */
+    /** Read this only after observing a later write of the recording thread. */
     Histogram measured() {
         return measured;
     }

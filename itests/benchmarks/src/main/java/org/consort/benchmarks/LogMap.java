@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A map over the messages of any product that orders them totally: each is one write, done by every member as it is delivered. */
+/** A map built on any product with total order. Each message is one write, which every member applies on delivery. */
 final class LogMap implements ReplicatedMap {
 
     private static final int PREFIX = 16;
@@ -51,7 +51,7 @@ final class LogMap implements ReplicatedMap {
         return written::get;
     }
 
-    /** What deliveries make of the rows. */
+    /** Applies deliveries to the rows. */
     static final class Replica implements ProductAdapter.Sink {
 
         private final int self;

@@ -80,7 +80,10 @@ final class MapBenchmarkMember {
                         .addAll(memory.line()));
     }
 
-    /** Sent and own count the keys with an acknowledged write, and those where it stands; the total is of all writes that rows have seen. */
+    /**
+     * "sent" counts the keys with an acknowledged write, "own" those that still have it, and "total" all writes that
+     * were applied to rows.
+     */
     private ResultLine tally() {
         boolean done = clients.stream().allMatch(MapClient::isOver);
         SortedMap<Integer, Row> rows = map.rows();

@@ -36,7 +36,7 @@ final class MapClient {
 
     private static final PendingRequest NOTHING = new PendingRequest(null, 0, 0);
 
-    /** Makes a client that differs from all others of the group by its number. */
+    /** Creates a client. Its number must be unique in the group. */
     MapClient(ReplicatedMap map, RunPlan plan, int self, int number) {
         this.map = map;
         this.work = plan.work();
@@ -52,14 +52,14 @@ final class MapClient {
         Arrays.fill(acknowledged, -1);
     }
 
-    /** Begins at this moment. */
+    /** Starts at this time. */
     void start(long startNanos) {
         Thread thread = new Thread(() -> run(startNanos), "client-" + firstKey / versions.length);
         thread.setDaemon(true);
         thread.start();
     }
 
-    /** Soon makes no more requests. */
+    /** Asks the client to stop, without waiting. */
     void stop() {
         running = false;
     }
@@ -87,7 +87,7 @@ final class MapClient {
         return Arrays.stream(acknowledged).filter(number -> number >= 0).count();
     }
 
-    /** For how many of them the rows have that write, or a later one. */
+    /** How many of those keys have that write, or a later one. */
     long found(SortedMap<Integer, Row> rows) {
         long found = 0;
         for (int i = 0; i < acknowledged.length; i++) {

@@ -6,13 +6,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * Where a member starts, and as which one.
+ * A member's index, ports and folder.
  *
  * @param index from 0
  * @param members how many there are
  * @param basePort the first port of all that the run may use
  * @param folder empty at start, this member's own; its siblings have the same parent
- * @param options words of the command line
+ * @param options the command-line options
  * @param isolated whether each member has its own {@link Namespaces network namespace}
  */
 record MemberLocation(int index, int members, int basePort, Path folder, Options options, boolean isolated) {

@@ -10,9 +10,10 @@ import java.util.stream.Stream;
 /**
  * The members of one group, each in a separate process.
  *
- * <p>Commands and answers: READY when the group is whole; LEADER? → true or false; GO start sends → RESULT after the measured
- * window; STOP; TALLY → counters; KILLED at; PROGRESS → whether a message sent since was delivered; GAP → pauses; SWITCH
- * times rest → SWITCHED with spans; GAPS spans → the longest gap in each; PAUSES → what the product itself says of them.
+ * <p>Commands and answers: READY when the group is complete; LEADER? → true or false; GO start sends → RESULT after the
+ * measured window; STOP; TALLY → counters; KILLED at; PROGRESS → whether a message sent since was delivered; GAP →
+ * pauses; SWITCH times rest → SWITCHED with spans; GAPS spans → the longest gap in each; PAUSES → the pauses that the
+ * product itself reports.
  */
 final class MemberProcesses implements AutoCloseable {
 
@@ -28,7 +29,7 @@ final class MemberProcesses implements AutoCloseable {
         this.folders = folders;
     }
 
-    /** Returns when the group is whole. */
+    /** Returns when the group is complete. */
     static MemberProcesses start(RunPlan plan, RunFolders folders) throws IOException, InterruptedException {
         MemberProcesses processes = new MemberProcesses(folders);
         try {
@@ -78,13 +79,13 @@ final class MemberProcesses implements AutoCloseable {
         members.forEach(member -> member.send(command));
     }
 
-    /** Sends all the same command, and returns the answers that begin with the same word. */
+    /** Sends a command to all members, and returns the responses that begin with it. */
     List<String> ask(String command) throws IOException, InterruptedException {
         sendToAll(command);
         return await(command);
     }
 
-    /** Sends all the same command with words behind it, and returns the answers that begin with the command. */
+    /** Sends a command with arguments to all members, and returns the responses that begin with the command. */
     List<String> ask(String command, String arguments) throws IOException, InterruptedException {
         sendToAll(command + " " + arguments);
         return await(command);
@@ -95,7 +96,7 @@ final class MemberProcesses implements AutoCloseable {
         return members.get(member).await(word, limit);
     }
 
-    /** The next answers of all that begin with this word. */
+    /** Each member's next response that begins with this word. */
     List<String> await(String word) throws IOException, InterruptedException {
         List<String> answers = new ArrayList<>();
         for (ChildJvm member : members) {
@@ -104,13 +105,13 @@ final class MemberProcesses implements AutoCloseable {
         return answers;
     }
 
-    /** Kills one, which is no longer a member then: indexes behind it move up. */
+    /** Kills a member and removes it, so the indexes of later members decrease by one. */
     void kill(int member) {
         safepoints.remove(member);
         members.remove(member).kill();
     }
 
-    /** Stops one for so long, with SIGSTOP. */
+    /** Suspends a member with SIGSTOP for the given time. */
     void freeze(int member, Duration time) throws IOException, InterruptedException {
         members.get(member).freeze(time);
     }
@@ -125,7 +126,7 @@ final class MemberProcesses implements AutoCloseable {
         return Safepoints.between(safepoints, fromNanos, untilNanos);
     }
 
-    /** Those of all members, and what these have started. */
+    /** The processes of all members, and their descendants. */
     List<ProcessHandle> processes() {
         return members.stream()
                 .map(ChildJvm::handle)

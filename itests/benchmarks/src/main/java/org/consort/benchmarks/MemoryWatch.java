@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * Looks at this process's memory now and then: what lives on the heap after a full collection, and what the whole process has
- * in the machine's memory. A collection stops the member, so a run that is watched is not compared with one that is not.
+ * Samples this process's memory periodically: the live heap after a full collection, and the resident set size. A
+ * collection pauses the member, so runs with and without sampling are not comparable.
  */
 final class MemoryWatch {
 
@@ -21,7 +21,7 @@ final class MemoryWatch {
     private final List<Long> live = new ArrayList<>();
     private final List<Long> resident = new ArrayList<>();
 
-    /** What all live threads have ever taken from the heap. */
+    /** The total bytes that the live threads have allocated. */
     static long allocatedBytes() {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         return LongStream.of(threads.getThreadAllocatedBytes(threads.getAllThreadIds()))
@@ -29,7 +29,7 @@ final class MemoryWatch {
                 .sum();
     }
 
-    /** Looks at every interval until a moment. */
+    /** Samples at each interval until the given time. */
     void watch(long fromNanos, long untilNanos, long intervalNanos) {
         for (long at = fromNanos; at <= untilNanos; at += intervalNanos) {
             Await.sleepUntil(at);
@@ -43,7 +43,7 @@ final class MemoryWatch {
         resident.add(resident());
     }
 
-    /** In mebibytes; 0 where the system does not tell. */
+    /** In mebibytes; 0 if the system does not report it. */
     private static long resident() {
         try {
             for (String line : Files.readAllLines(Path.of("/proc/self/status"))) {

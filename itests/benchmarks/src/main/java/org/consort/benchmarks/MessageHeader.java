@@ -4,7 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/** What every message begins with: sequence number (8), time of sending (8), sender (4), nothing (4). */
+/** The header of every message: sequence number (8), send time (8), sender (4), padding (4). */
 final class MessageHeader {
 
     static final int HEADER = 24;

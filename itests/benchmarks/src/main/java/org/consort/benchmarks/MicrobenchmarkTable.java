@@ -13,12 +13,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Results of small benchmarks side by side: those of now, and of an earlier commit that ran in turns with them. Files are JMH's CSV,
- * {@code now-1.csv}, {@code base-1.csv}, {@code now-2.csv} and so on.
+ * Compares the microbenchmark results of this checkout and of an earlier commit, which ran alternately. Files are JMH's
+ * CSV, {@code now-1.csv}, {@code base-1.csv}, {@code now-2.csv} and so on.
  */
 public final class MicrobenchmarkTable {
 
-    /** What is slower by more than this in the middle, and slower in every round, is no noise. */
+    /** A benchmark has regressed if its median is slower by more than this, and it is slower in every round. */
     private static final double TOLERATED = 1.1;
 
     private static final String MEMORY = "gc.alloc.rate.norm";
@@ -27,7 +27,7 @@ public final class MicrobenchmarkTable {
 
     private final Map<String, Figures> figures = new TreeMap<>();
 
-    /** Of one benchmark: nanoseconds and bytes of new memory for each operation, in each round. */
+    /** One benchmark's nanoseconds and allocated bytes per operation, for each round. */
     private record Figures(List<Double> nanos, List<Double> bytes) {}
 
     private MicrobenchmarkTable(Path folder, String side) throws IOException {

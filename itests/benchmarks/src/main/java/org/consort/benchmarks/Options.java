@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The {@code key=value} words of a command line.
+ * The {@code key=value} arguments of a command line.
  *
  * @param words in the order given
  */
 record Options(Map<String, String> words) {
 
     /**
-     * Reads words.
+     * Parses arguments.
      *
      * @throws IllegalArgumentException if one has no {@code =}
      */
@@ -61,7 +61,6 @@ record Options(Map<String, String> words) {
         }
     }
 
-    /** The same again, as words. */
     List<String> toArguments() {
         return words.entrySet().stream()
                 .map(word -> word.getKey() + "=" + word.getValue())

@@ -9,7 +9,7 @@ import java.util.StringJoiner;
  */
 final class OrderCheck {
 
-    /** Members whose runs end at different places still compare their hashes at each multiple of this. */
+    /** Members compare their hashes at each multiple of this, so their runs may end at different positions. */
     static final int MARK_EVERY = 50_000;
 
     private static final int MARKS = 4096;
@@ -28,7 +28,7 @@ final class OrderCheck {
         Arrays.fill(last, -1);
     }
 
-    /** Takes the next message; returns how many there were. */
+    /** Records the next message, and returns the count so far. */
     long next(int sender, long sequence) {
         if (sender < 0 || sender >= last.length) {
             misplaced++;
@@ -51,17 +51,17 @@ final class OrderCheck {
         return count;
     }
 
-    /** Holes and swaps. */
+    /** The number of gaps and reorderings. */
     long misplaced() {
         return misplaced;
     }
 
-    /** Messages that came again. */
+    /** The number of duplicates. */
     long repeated() {
         return repeated;
     }
 
-    /** Of all messages so far. */
+    /** The hash of all messages so far. */
     long hash() {
         return hash;
     }

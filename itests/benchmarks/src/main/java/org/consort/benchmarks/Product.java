@@ -9,13 +9,13 @@ import java.util.stream.Collectors;
 enum Product {
     CONSORT("consort", ConsortAdapter.over("ring"), true, ConsortAdapter.OPTIONS),
     CONSORT_QUORUM("consort-quorum", ConsortAdapter.over("quorum"), true, ConsortAdapter.OPTIONS),
-    /** What applications call, and their callbacks' thread. */
+    /** The public API, with deliveries on the callback thread. */
     CONSORT_API(
             "consort-api",
             ConsortApiAdapter::new,
             true,
             Set.of("policy", "found", "protocol", "slow", "transport", "security")),
-    /** No order: the most that a ring protocol could do on this machine. */
+    /** No ordering: the upper bound for a ring protocol on this machine. */
     RING("ring", RingAdapter::new, false, Set.of()),
     JGROUPS_SEQUENCER("jgroups-tcp", JGroupsAdapter.with("SEQUENCER"), true, JGroupsStack.OPTIONS),
     JGROUPS_SEQUENCER2("jgroups-tcp-seq2", JGroupsAdapter.with("SEQUENCER2"), true, JGroupsStack.OPTIONS),
@@ -68,7 +68,7 @@ enum Product {
         return this != ZOOKEEPER && this != ETCD;
     }
 
-    /** Settings of Consort go through as they are; it checks them itself. */
+    /** Consort's settings are passed through unchanged, because it validates them itself. */
     boolean knows(String option) {
         return options.contains(option) || (isConsort() && option.indexOf('.') > 0);
     }
@@ -92,7 +92,7 @@ enum Product {
         };
     }
 
-    /** What a member's JVM needs beside the flags of every run. */
+    /** The JVM flags that this product needs in addition to the common ones. */
     List<String> jvmFlags() {
         return switch (this) {
             case AERON -> AeronAdapter.JVM_FLAGS;

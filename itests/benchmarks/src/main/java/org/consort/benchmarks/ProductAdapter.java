@@ -3,20 +3,21 @@ package org.consort.benchmarks;
 import java.util.Map;
 import java.util.Optional;
 
-/** One member of a group under test, as the benchmark's driver uses any product. Made by a {@link Factory}. */
+/** The driver's interface to one member of any product under test. Created by a {@link Factory}. */
 interface ProductAdapter extends AutoCloseable {
 
     /**
-     * Multicasts a message to all members, this one too. May block for flow control.
+     * Multicasts a message to all members, including this one. May block for flow control.
      *
-     * @throws Exception if it was refused and will surely not be delivered: the driver submits the same message again
+     * @throws Exception if it was refused and will certainly not be delivered: the driver submits the same message
+     *     again
      */
     void submit(byte[] message) throws Exception;
 
     /** Whether this member is the coordinator, sequencer or leader now: the one that is killed by the work {@code fail}. */
     boolean isLeader();
 
-    /** Whether this member is the one that joined last. False at all members if the product does not tell. */
+    /** Whether this member is the one that joined last. False at all members if the product does not report it. */
     default boolean isYoungest() {
         return false;
     }
@@ -26,7 +27,7 @@ interface ProductAdapter extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** True if submit does not keep the array: the driver then uses one array again and again. */
+    /** True if submit copies the array, so that the driver can reuse it. */
     default boolean copiesOnSubmit() {
         return false;
     }
@@ -37,9 +38,9 @@ interface ProductAdapter extends AutoCloseable {
     }
 
     /**
-     * Has the running group order by another protocol, and returns when it does here.
+     * Changes the protocol of the running group, and waits until this member uses it.
      *
-     * @throws Exception if the group does not
+     * @throws Exception if the change fails
      */
     default void changeProtocol(String protocol) throws Exception {
         throw new UnsupportedOperationException("this product can't");
@@ -50,7 +51,7 @@ interface ProductAdapter extends AutoCloseable {
         return Map.of();
     }
 
-    /** What the product itself says of how long changes of the protocol held deliveries up. */
+    /** The delivery pauses during protocol changes, as the product itself reports them. */
     default String pauses() {
         return "unknown";
     }
@@ -58,7 +59,7 @@ interface ProductAdapter extends AutoCloseable {
     @Override
     void close() throws Exception;
 
-    /** Takes messages in delivery order: on any thread, but one call after the other. */
+    /** Receives messages in delivery order, on any thread, but never concurrently. */
     @FunctionalInterface
     interface Sink {
 

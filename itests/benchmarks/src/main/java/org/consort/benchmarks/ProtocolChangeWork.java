@@ -7,8 +7,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The work that changes the protocol again and again under full load, and measures how long deliveries pause at each member. How long they pause
- * without any change, in as many spans of the same length right before, is measured too: on few cores that is not zero.
+ * The workload that changes the protocol repeatedly under full load, and measures how long deliveries pause at each
+ * member. As a baseline, it measures the pauses in equally long spans just before the changes: on few cores, those are
+ * not zero.
  */
 final class ProtocolChangeWork {
 
@@ -58,7 +59,7 @@ final class ProtocolChangeWork {
         return ResultLine.parse(members.await(0, "SWITCHED", EACH.multipliedBy(times + 1L)));
     }
 
-    /** As many spans of this length as there is room for, but one at least. */
+    /** As many spans of this length as fit, but at least one. */
     private static List<TimeSpan> baselineSpans(long from, long until, long length) {
         List<TimeSpan> spans = new ArrayList<>();
         for (long at = from; at + length <= until; at += length) {
@@ -89,7 +90,7 @@ final class ProtocolChangeWork {
                 .add(name + "_max_ms", at(sorted, 1), 1);
     }
 
-    /** The least value that so large a part does not exceed. */
+    /** The given quantile of the values. */
     private static double at(long[] sorted, double part) {
         return sorted[Math.max(0, (int) Math.ceil(part * sorted.length) - 1)] / 1e3;
     }

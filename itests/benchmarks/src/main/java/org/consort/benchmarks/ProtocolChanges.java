@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/** Carries out one member's command to change the protocol so many times in a row, while all send. */
+/** Changes the protocol a given number of times in a row from one member, while all members send. */
 final class ProtocolChanges {
 
     private static final List<String> PROTOCOLS = List.of("quorum", "ring");
@@ -18,9 +18,9 @@ final class ProtocolChanges {
     }
 
     /**
-     * Changes it, each time to the other one; the span of a change lasts from its proposal to the next one.
+     * Alternates between the two protocols. The span of a change lasts from its proposal to the next one.
      *
-     * @throws Exception if one fails: then nothing that was measured counts
+     * @throws Exception if a change fails, which invalidates the measurement
      */
     ResultLine run(int times, long restNanos) throws Exception {
         for (int i = 0; i < times; i++) {

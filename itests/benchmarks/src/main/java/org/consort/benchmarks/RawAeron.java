@@ -12,8 +12,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
- * Both ends on Aeron over UDP, each with a media driver that runs on the end's only thread, which yields while nothing
- * comes: as in the transport while it is awake.
+ * Both ends on Aeron over UDP, each with a media driver that runs on the end's only thread, which yields when idle, as
+ * the transport does while it is awake.
  */
 final class RawAeron implements AutoCloseable {
 
@@ -49,7 +49,7 @@ final class RawAeron implements AutoCloseable {
         return "aeron:udp?endpoint=" + RawEnd.HOST + ":" + port;
     }
 
-    /** Sends everything back, until the process ends. */
+    /** Echoes all messages until the process ends. */
     static void serve(int port) {
         try (RawAeron end = new RawAeron(port, port + 1)) {
             FragmentHandler echo = (buffer, offset, length, header) -> {

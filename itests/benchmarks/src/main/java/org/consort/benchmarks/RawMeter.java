@@ -2,7 +2,7 @@ package org.consort.benchmarks;
 
 import org.HdrHistogram.Histogram;
 
-/** Counts what one thread sees between two moments. */
+/** Counts one thread's round trips or bytes within a time interval. */
 final class RawMeter {
 
     private static final long MAX_NANOS = 10_000_000_000L;
@@ -21,7 +21,7 @@ final class RawMeter {
         return System.nanoTime() >= until;
     }
 
-    /** A message came back now. */
+    /** Records a round trip. */
     void trip(long sentNanos) {
         long now = System.nanoTime();
         if (sentNanos >= from && now < until) {
@@ -29,7 +29,7 @@ final class RawMeter {
         }
     }
 
-    /** Bytes of a stream came now. */
+    /** Records received bytes of a stream. */
     void bytes(int count) {
         long now = System.nanoTime();
         if (now >= from && now < until) {
@@ -37,7 +37,7 @@ final class RawMeter {
         }
     }
 
-    /** What another thread has seen in the same time. */
+    /** Adds another thread's counts for the same interval. */
     void add(RawMeter other) {
         latency.add(other.latency);
         bytes += other.bytes;

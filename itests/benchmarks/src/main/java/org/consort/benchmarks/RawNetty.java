@@ -26,7 +26,7 @@ final class RawNetty {
 
     private RawNetty() {}
 
-    /** Until the other end is gone. */
+    /** Runs until the peer disconnects. */
     static void serve(RawWork work, int size, int port) throws InterruptedException {
         CountDownLatch gone = new CountDownLatch(1);
         new ServerBootstrap()

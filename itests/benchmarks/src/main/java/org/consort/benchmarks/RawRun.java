@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the machine can do at all: round trips or a stream between two processes, with no product between them. */
+/** Measures the hardware limit: round trips or a stream between two processes, without any product. */
 final class RawRun {
 
     private static final List<String> FLAGS = List.of("-Xms256m", "-Xmx256m", "-XX:+UseG1GC", "-XX:+AlwaysPreTouch");
@@ -27,7 +27,7 @@ final class RawRun {
     /**
      * Reads {@code WORK SIZE [k=v...]}.
      *
-     * @throws IllegalArgumentException if it makes no sense; says what would
+     * @throws IllegalArgumentException if the arguments are invalid
      */
     static RawRun of(List<String> words, RunFolders folders) {
         if (words.size() < 2) {

@@ -14,7 +14,7 @@ final class RawTcp {
 
     private RawTcp() {}
 
-    /** Until the other end is gone. */
+    /** Runs until the peer disconnects. */
     static void serve(RawWork work, int size, int port) throws IOException {
         try (ServerSocket listener = new ServerSocket(port, 5, InetAddress.getByName(RawEnd.HOST))) {
             System.out.println("READY");

@@ -4,9 +4,9 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** What two processes do to each other. */
+/** The raw workloads between two processes. */
 enum RawWork {
-    /** Blocking sockets, one message there and back at a time. */
+    /** Blocking sockets, one round trip at a time. */
     TCP_RTT,
     /** The same from Netty's event loops. */
     NETTY_RTT,

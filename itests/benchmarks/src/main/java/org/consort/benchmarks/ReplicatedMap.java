@@ -3,15 +3,15 @@ package org.consort.benchmarks;
 import java.util.SortedMap;
 
 /**
- * A map that every member has a replica of, as the works on it use it: by many threads at once, each on separate keys. A method that makes a request
- * throws if the request is certainly not carried out.
+ * A map that is replicated at every member. Many threads use it at once, each with its own keys. A method that makes a
+ * request throws if the request is certainly not carried out.
  */
 interface ReplicatedMap {
 
-    /** Writes a row, whatever it was. */
+    /** Writes a row unconditionally. */
     Request put(int key, byte[] value) throws Exception;
 
-    /** Writes a row if it has this version; 0 if there is to be none. */
+    /** Writes a row if it has this version; 0 means that it must not exist. */
     Request replace(int key, long version, byte[] value) throws Exception;
 
     /** Locks a row, and unlocks it as soon as the caller has learned that it is locked. */
@@ -41,7 +41,7 @@ interface ReplicatedMap {
          * Waits until it is done.
          *
          * @return the version that the row has now
-         * @throws Exception if it was not, or nobody knows
+         * @throws Exception if it failed, or its outcome is unknown
          */
         long await() throws Exception;
     }

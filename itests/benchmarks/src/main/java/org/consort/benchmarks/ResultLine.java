@@ -4,12 +4,12 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** One line of {@code key=value} words, as it grows. */
+/** Builds one line of {@code key=value} pairs. */
 final class ResultLine {
 
     private final Map<String, String> words = new LinkedHashMap<>();
 
-    /** Reads a line; words without {@code =} are passed over. */
+    /** Parses a line, ignoring words without {@code =}. */
     static ResultLine parse(String text) {
         ResultLine line = new ResultLine();
         for (String word : text.trim().split(" ")) {
@@ -21,7 +21,7 @@ final class ResultLine {
         return line;
     }
 
-    /** A value may hold no space. */
+    /** A value must not contain spaces. */
     ResultLine add(String key, Object value) {
         words.put(key, value.toString().replaceAll("\\s+", "_"));
         return this;

@@ -12,12 +12,12 @@ import org.consort.benchmarks.BarChart.Bar;
 import org.consort.benchmarks.BarChart.Panel;
 import org.consort.benchmarks.BarChart.Category;
 
-/** Writes results for people: {@code performance.md}, its picture and the lines themselves, from a batch. */
+/** Writes the results of a batch: {@code performance.md}, its chart and the raw lines. */
 final class ResultsPage {
 
     private static final String MACHINE = "# machine ";
 
-    /** Of products that are not called as on the command line. */
+    /** Display names that differ from the names on the command line. */
     private static final Map<String, String> NAMES = Map.of(
             "consort", "Consort, ring",
             "consort-quorum", "Consort, quorum",
@@ -84,10 +84,10 @@ final class ResultsPage {
 
     private static final String MEMBERS = "3";
 
-    /** What no product can do better than. */
+    /** The hardware limits, which no product can exceed. */
     private static final List<String> LIMITS = List.of("ring", "raw");
 
-    /** Runs that can be compared, and what of them. */
+    /** A set of comparable runs, and the value to compare. */
     private record Topic(String title, String work, String size, String measured, Kind kind) {
 
         Topic(String title, String work, String size, String measured) {
@@ -106,9 +106,9 @@ final class ResultsPage {
     private enum Kind {
         /** Three members, as fast as they can. */
         PLAIN,
-        /** With a log on disk, and nothing acknowledged that is not in it. */
+        /** With a log on disk; only durable writes are acknowledged. */
         DURABLE,
-        /** At a rate. */
+        /** At a fixed rate. */
         PACED,
         /** Another number of members. */
         SCALED,
@@ -128,7 +128,7 @@ final class ResultsPage {
             return run.has("n") && !run.text("n").equals(MEMBERS) ? SCALED : PLAIN;
         }
 
-        /** What a name says beside the product's. */
+        /** The part of a label after the product's name. */
         String labelSuffix(ResultLine run) {
             return switch (this) {
                 case PLAIN, DURABLE -> "";
@@ -232,7 +232,7 @@ final class ResultsPage {
         return Math.round((run.has("warm") ? run.number("warm") : RunPlan.WARM_MILLIS) / 1000.0);
     }
 
-    /** What a page says of the machine that it is called on. */
+    /** Describes the current machine for the page. */
     static String machine() {
         return "%d cores, %s, Java %s"
                 .formatted(
@@ -252,7 +252,7 @@ final class ResultsPage {
         }
     }
 
-    /** The best last. */
+    /** Sorted with the best run last. */
     private List<ResultLine> runs(Topic topic) {
         return summary.lines().stream()
                 .map(ResultLine::parse)
@@ -323,7 +323,7 @@ final class ResultsPage {
                 && List.of("all", "one", "lat", "fail").contains(run.text("work"));
     }
 
-    /** What tells two runs of one product apart. */
+    /** Distinguishes two runs of the same product. */
     private static String variant(ResultLine run) {
         String over = run.has("transport") ? " over " + run.text("transport") : "";
         String sender = run.text("sender").equals("leader") ? ", from the leader" : "";
@@ -331,12 +331,12 @@ final class ResultsPage {
         return over + secured + sender + (isPipelined(run) ? ", " + run.text("window") + " outstanding" : "");
     }
 
-    /** Whether threads write on without waiting for each write. */
+    /** Whether threads write without waiting for the previous write. */
     private static boolean isPipelined(ResultLine run) {
         return run.text("work").equals("put") && run.number("window") > 1;
     }
 
-    /** How the best of ours compares with the best of the others; nothing if one of them is missing. */
+    /** Compares Consort's best result with the best of the other products; empty if either is missing. */
     private static String compared(Topic topic, List<ResultLine> runs) {
         boolean hasPublicApi = runs.stream().anyMatch(run -> run.text("peer").equals("consort-api"));
         List<Bar> bars = runs.stream()

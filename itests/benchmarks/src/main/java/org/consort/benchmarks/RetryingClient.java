@@ -63,7 +63,7 @@ final class RetryingClient {
         });
     }
 
-    /** Soon makes no more attempts. */
+    /** Asks the client to stop, without waiting. */
     void stop() {
         running = false;
     }

@@ -26,8 +26,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * No total order, no recovery: every message goes once around a ring of TCP connections (Netty, one event loop a member, frames
- * gathered into large writes). The most that a ring protocol could do on this machine.
+ * No total order, no recovery: every message goes once around a ring of TCP connections (Netty, one event loop a
+ * member, frames gathered into large writes). This is the upper bound for a ring protocol on this machine.
  */
 final class RingAdapter implements ProductAdapter {
 

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import org.jspecify.annotations.Nullable;
 
-/** Delivers each frame that comes in, and passes it on unless it has been everywhere. On the member's event loop. */
+/** Delivers each incoming frame, and forwards it unless all members have it. Runs on the member's event loop. */
 final class RingForwarder {
 
     private static final int LENGTH = 4;
@@ -41,7 +41,7 @@ final class RingForwarder {
         }
     }
 
-    /** Takes the bytes over. */
+    /** Takes ownership of the buffer. */
     void read(ByteBuf bytes) {
         ByteBuf in = bytes;
         ByteBuf before = rest;

@@ -13,10 +13,10 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Where a run keeps its files.
+ * The folders of a run.
  *
- * @param data what products write; gone after the run
- * @param logs what members print on their standard error
+ * @param data the products' files; deleted after the run
+ * @param logs the members' standard error
  */
 record RunFolders(Path data, Path logs) {
 
@@ -26,9 +26,10 @@ record RunFolders(Path data, Path logs) {
     private static final int BLOCK = 200;
 
     /**
-     * As the system properties {@code bench.data} and {@code bench.logs} say.
+     * Reads the system properties {@code bench.data} and {@code bench.logs}.
      *
-     * @param disk without {@code bench.data}: among the temporary files, and not in memory where there is a place for that
+     * @param disk if {@code bench.data} is not set, whether to use the temporary directory even where a memory file
+     *     system exists
      */
     static RunFolders configured(boolean disk) {
         Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
@@ -46,7 +47,7 @@ record RunFolders(Path data, Path logs) {
         Files.createDirectories(logs);
     }
 
-    /** Removes the data, if there is some. */
+    /** Deletes the data folder if it exists. */
     void remove() {
         if (!Files.exists(data)) {
             return;

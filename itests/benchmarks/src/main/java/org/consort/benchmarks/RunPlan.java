@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One run, as the command line asks for it.
+ * One run, as specified on the command line.
  *
- * @param size bytes of a message, the driver's header among them
+ * @param size bytes of a message, including the driver's header
  * @param members processes in the group
  */
 record RunPlan(Product product, Work work, int size, int members, Options options) {
@@ -43,7 +43,7 @@ record RunPlan(Product product, Work work, int size, int members, Options option
     /**
      * Reads {@code PEER WORK SIZE [N] [k=v...]}.
      *
-     * @throws IllegalArgumentException if it makes no sense; says what would
+     * @throws IllegalArgumentException if the arguments are invalid
      */
     static RunPlan of(List<String> words) {
         if (words.size() < 3) {
@@ -67,7 +67,6 @@ record RunPlan(Product product, Work work, int size, int members, Options option
         return new RunPlan(product, work, size, members, options);
     }
 
-    /** The same as words again. */
     List<String> toArguments() {
         List<String> words =
                 new ArrayList<>(List.of(product.word(), work.word(), String.valueOf(size), String.valueOf(members)));
@@ -83,7 +82,7 @@ record RunPlan(Product product, Work work, int size, int members, Options option
         return options.number("meas", 10_000) * 1_000_000;
     }
 
-    /** How often members look at their memory; 0 for never. */
+    /** The interval of memory samples; 0 disables them. */
     long memoryNanos() {
         return options.number("memory", 0) * 1_000_000_000;
     }
@@ -95,7 +94,7 @@ record RunPlan(Product product, Work work, int size, int members, Options option
 
     private int defaultWindow() {
         if (work == Work.FAIL) {
-            // What a product loses with the leader never leaves the window, and must not stop the sender.
+            // Messages that are lost with the leader never leave the window, and must not block the sender.
             return FAIL_WINDOW;
         }
         return work.isOnMap() ? 1 : product.window(size);
@@ -107,8 +106,8 @@ record RunPlan(Product product, Work work, int size, int members, Options option
     }
 
     /**
-     * For how long members send as fast as the window allows, so that their JVMs get warm, before they keep to the rate. With
-     * {@code fail} they keep to it from the beginning: no product is to be killed while it still has to clear up.
+     * How long members send at full speed to warm up their JVMs before they switch to the fixed rate. With {@code fail}
+     * they use the rate from the start, so that no product is killed while it has a backlog.
      */
     long unthrottledNanos() {
         if (ratePerMember() == 0) {

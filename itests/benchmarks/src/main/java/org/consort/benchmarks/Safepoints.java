@@ -17,7 +17,7 @@ final class Safepoints {
 
     private Safepoints() {}
 
-    /** Makes a JVM write them into a file, which is emptied before. */
+    /** The flag that makes a JVM log its safepoints to a file, which is emptied first. */
     static String flag(Path file) {
         return "-Xlog:safepoint=info:file=" + file + ":timenanos:filecount=0";
     }

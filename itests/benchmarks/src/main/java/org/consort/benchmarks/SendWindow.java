@@ -31,12 +31,15 @@ final class SendWindow {
         return isOpen();
     }
 
-    /** So many have been sent. */
+    /** Sets the number of sent messages. */
     void sent(long count) {
         sent.set(count);
     }
 
-    /** So many have come back. The sender is woken when half of the window is free, so that it sends many at a time. */
+    /**
+     * Sets the number of delivered messages. The sender is woken when half of the window is free, so that it sends many
+     * at a time.
+     */
     void delivered(long count) {
         delivered.set(count);
         Thread sender = waiting;

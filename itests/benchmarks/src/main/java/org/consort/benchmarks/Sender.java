@@ -24,8 +24,8 @@ final class Sender {
     }
 
     /**
-     * Begins at this moment on a separate thread, as fast as the window allows; later, from the other moment on, at a fixed rate. So compilers are
-     * done with most of their work when the rate begins: otherwise, what waits for them would stay late.
+     * Starts on a separate thread at the first time, sends at full speed, and switches to the fixed rate at the second
+     * time. The JIT compiler has done most of its work by then; otherwise, the backlog that it causes would persist.
      */
     void start(long startNanos, long pacedFromNanos, double perSecond) {
         Thread thread = new Thread(() -> run(startNanos, pacedFromNanos, perSecond), "sender");
@@ -33,7 +33,7 @@ final class Sender {
         thread.start();
     }
 
-    /** Soon sends nothing more. */
+    /** Asks the sender to stop, without waiting. */
     void stop() {
         running = false;
     }
@@ -43,7 +43,7 @@ final class Sender {
         return done;
     }
 
-    /** Submissions that the product would not take. Each is tried again. */
+    /** The number of refused submissions. Each is retried. */
     long refused() {
         return refused.get();
     }
@@ -57,8 +57,7 @@ final class Sender {
             }
         }
         for (long paced = 0; running; paced++) {
-            // Its time counts from here on, however late it is sent: what a slow moment delays is not to be hidden by
-            // it.
+            // Latency counts from the scheduled time, however late the message is sent, to avoid coordinated omission.
             long due = pacedFromNanos + (long) (paced * (1e9 / perSecond));
             Await.sleepUntil(due);
             while (running && !window.hasRoom()) {
@@ -69,7 +68,7 @@ final class Sender {
         done = true;
     }
 
-    /** Until it is taken. The time of the first try counts, so that what a product refuses is not hidden. */
+    /** Retries until the message is accepted. Latency counts from the first attempt, so refusals are not hidden. */
     private void send(long sequence, long due) {
         byte[] next = adapter.copiesOnSubmit() ? message : new byte[message.length];
         MessageHeader.stamp(next, sequence, self, due);

@@ -9,8 +9,9 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * The works that silence a member for a while: {@code pause} and {@code cut}. Measures how long clients of the other
- * members wait, and when the victim serves again. In the end, it looks for every acknowledged write at every member.
+ * The workloads that silence a member for a while: {@code pause} and {@code cut}. Measures how long clients of the
+ * other members wait, and when the victim serves again. In the end, it looks for every acknowledged write at every
+ * member.
  */
 final class SilenceWork {
 
@@ -100,7 +101,7 @@ final class SilenceWork {
             throw new IllegalArgumentException("victim=" + wanted + ": leader, follower or youngest is needed");
         }
         long endNanos = System.nanoTime() + AGREE_NANOS;
-        // What a member says of its role may be out of date after a fault.
+        // The role that a member reports may be stale after a fault.
         do {
             List<String> answers = members.ask(wanted.equals("youngest") ? "YOUNGEST" : "LEADER");
             int found = answers.indexOf("true");

@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Medians of many runs: one line for each kind of run, {@code key=median[least..most]}. */
+/** Medians of many runs: one line for each kind of run, {@code key=median[min..max]}. */
 final class Summary {
 
     private static final List<String> MEASURED = List.of(
@@ -42,7 +42,7 @@ final class Summary {
             "views",
             "other_cores");
 
-    /** Which runs can be compared stands before what they measured. */
+    /** In a line, the parameters of the run precede its measurements. */
     private static final List<String> FIRST_MEASURED = List.of("msgs_s", "gap_ms", "wait_ms", "pause_p50_ms", "error");
 
     private final Map<String, Kind> kinds = new LinkedHashMap<>();
@@ -57,7 +57,7 @@ final class Summary {
         summary.lines().forEach(System.out::println);
     }
 
-    /** Lines that don't begin with {@code peer=} are passed over: comments, and runs that others disturbed. */
+    /** Lines that don't begin with {@code peer=} are ignored: comments, and runs that other processes disturbed. */
     void add(String text) {
         if (!text.startsWith("peer=")) {
             return;

@@ -4,11 +4,11 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** What the members do. */
+/** The workloads. */
 enum Work {
     /** Every member keeps a window of messages outstanding. */
     ALL,
-    /** One member does. */
+    /** Only one member keeps a window of messages outstanding. */
     ONE,
     /** One member sends, one message at a time. */
     LAT,
@@ -18,15 +18,15 @@ enum Work {
     PAUSE,
     /** The same, but the network of one member fails for a while. */
     CUT,
-    /** Every member keeps a window of messages outstanding, and the protocol is changed again and again. */
+    /** Every member keeps a window of messages outstanding, and the protocol is changed repeatedly. */
     SWITCH,
-    /** Threads of every member write rows of a map that all have. */
+    /** Threads of every member write rows of a replicated map. */
     PUT,
-    /** They write them if they have the version that they know. */
+    /** The same with compare-and-set on the row's version. */
     CAS,
-    /** They lock and unlock them. */
+    /** Threads lock and unlock rows. */
     LOCK,
-    /** They read them. */
+    /** Threads read rows. */
     READ;
 
     static Work named(String word) {
@@ -51,7 +51,7 @@ enum Work {
         return this == PAUSE || this == CUT;
     }
 
-    /** Whether they write to it. */
+    /** Whether members write to the map. */
     boolean writes() {
         return this == PUT || this == CAS;
     }

@@ -75,7 +75,7 @@ final class ZooKeeperAdapter implements ProductAdapter {
         client.close();
     }
 
-    /** What the product's own command line starts. */
+    /** The server that ZooKeeper's own command line starts. */
     private static final class Server extends QuorumPeerMain {
 
         void serve(QuorumPeerConfig config) {

@@ -22,14 +22,14 @@ final class ZooKeeperMap implements ReplicatedMap {
     /** Each key has one writer, which knows of its first write. */
     private final Set<Integer> made = ConcurrentHashMap.newKeySet();
 
-    /** Makes the roots, if no other member has. */
+    /** Creates the root nodes unless they exist. */
     ZooKeeperMap(ZooKeeper client) throws InterruptedException, KeeperException {
         this.client = client;
         for (String root : new String[] {ROOT, LOCKS}) {
             try {
                 client.create(root, new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             } catch (KeeperException.NodeExistsException another) {
-                // That is as good.
+                // Another member has created it.
             }
         }
     }
@@ -75,7 +75,10 @@ final class ZooKeeperMap implements ReplicatedMap {
         }
     }
 
-    /** As its lock recipe begins: the client that makes the node has the lock. Nobody waits for it here. */
+    /**
+     * The first step of ZooKeeper's lock recipe: the client that creates the node holds the lock. There is no
+     * contention here.
+     */
     @Override
     public Request lockAndUnlock(int key) {
         CompletableFuture<Long> locked = new CompletableFuture<>();

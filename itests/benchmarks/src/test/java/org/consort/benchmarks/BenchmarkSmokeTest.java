@@ -11,7 +11,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The harness works, and so does Consort over real sockets between processes. No figure is asked for: the machine may be busy. */
+/**
+ * The harness works, and so does Consort over real sockets between processes. Performance is not checked, because the
+ * machine may be busy.
+ */
 @Tag("full")
 class BenchmarkSmokeTest {
 

@@ -34,7 +34,7 @@ public class MemoryReads {
     private Region dirty;
     private int next;
 
-    /** Starts a group of one, with a region that is written all over. */
+    /** Starts a group of one, with a region that is fully written. */
     @Setup
     public void start() throws Exception {
         System.setProperty(
@@ -66,7 +66,6 @@ public class MemoryReads {
         return all;
     }
 
-    /** Ends it. */
     @TearDown
     public void stop() {
         node.close();

@@ -20,14 +20,14 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** What the host does for each message on its way into a block and out of one. */
+/** The host's cost per message of packing and unpacking a block. */
 @State(Scope.Thread)
 public class Submissions {
 
     private static final int MESSAGES = 32;
     private static final int MEMBERS = 5;
 
-    /** Of each message. */
+    /** The size of each message. */
     @Param({"100", "1024"})
     private int bytes;
 

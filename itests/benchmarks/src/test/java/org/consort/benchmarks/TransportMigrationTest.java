@@ -155,7 +155,9 @@ class TransportMigrationTest {
                 gaps.get(gaps.size() - 1) / 1e6);
     }
 
-    /** Submits with some in flight at any time, and gives how many were acknowledged: all have to be. */
+    /**
+     * Submits with several messages in flight, and returns the number of acknowledgements. All must be acknowledged.
+     */
     private static int submitLoad(Group group, AtomicBoolean over) {
         ArrayDeque<CompletableFuture<Outcome<Receipt>>> open = new ArrayDeque<>();
         int number = 0;

@@ -32,7 +32,7 @@ public class RingFrames {
     private static final int BLOCKS = 32;
     private static final int MEMBERS = 3;
 
-    /** Of each block. */
+    /** The size of each block. */
     @Param({"128", "1024"})
     private int bytes;
 
@@ -44,7 +44,7 @@ public class RingFrames {
     private Block block;
     private long number;
 
-    /** Makes the second member of three. */
+    /** Creates the second member of three. */
     @Setup
     public void enter() {
         List<Member> members = IntStream.range(0, MEMBERS)
@@ -63,7 +63,7 @@ public class RingFrames {
         }
     }
 
-    /** The whole way of a frame. */
+    /** The complete processing of a frame. */
     @Benchmark
     @OperationsPerInvocation(BLOCKS)
     public long blocks() {
@@ -83,7 +83,7 @@ public class RingFrames {
         return log.covered();
     }
 
-    /** Counts. */
+    /** Counts deliveries. */
     private static final class Delivered implements ProtocolContext {
 
         private long last;

@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
 /** Signs certificates for tests, and puts them into files as nodes read them. */
 public final class Authority {
 
-    /** That of all key stores. */
+    /** The password of all key stores. */
     public static final String PASSWORD = "changeit";
 
     private final Path folder;
@@ -26,7 +26,7 @@ public final class Authority {
     private final X509Bundle root;
 
     /**
-     * Makes one, whose keys and those of its members are of a kind.
+     * Creates an authority that uses this algorithm for its own keys and its members'.
      *
      * @param folder for all its files
      */
@@ -69,12 +69,12 @@ public final class Authority {
         return folder.resolve("password");
     }
 
-    /** A member's key store; the file is replaced in one step if it is there. */
+    /** Writes a member's key store. An existing file is replaced atomically. */
     public Path member(String name) {
         return member(name, as -> as);
     }
 
-    /** The same, of a certificate that has more, or other things, in it. */
+    /** The same, with a customized certificate. */
     public Path member(String name, UnaryOperator<CertificateBuilder> with) {
         Path file = folder.resolve(name + ".p12");
         try {

@@ -17,7 +17,10 @@ import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.GroupThread;
 
-/** A member's end of an {@link InProcessNetwork}. Its tasks and events wait in one queue, which stands still while the node is paused. */
+/**
+ * A member's end of an {@link InProcessNetwork}. Its tasks and events wait in one queue, which is not processed while
+ * the node is paused.
+ */
 final class InProcessChannel implements Channel, GroupThread {
 
     /** After this many tasks, other members get their turn on the loop. */

@@ -23,8 +23,9 @@ import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.protocol.Tally;
 
 /**
- * A model that asks all replicas again and again for a digest of their state. The oldest member submits a question, now and then one too large for a
- * block, and every member answers by a vote. Throws, so that its member fails, when two replicas differ or when an answer never comes into the log.
+ * A model that asks all replicas repeatedly for a digest of their state. The oldest member submits a question,
+ * occasionally one too large for a block, and every member answers by a vote. Throws, so that its member fails, when
+ * two replicas differ or when an answer never comes into the log.
  */
 final class ConsistencyChecker implements StateMachine {
 
@@ -39,7 +40,7 @@ final class ConsistencyChecker implements StateMachine {
     /** A member that restored a state may get many questions from before it all at once, and no time to answer in between. */
     private static final int TIMEOUT_QUESTIONS_AFTER_RESTORE = 140;
 
-    /** Makes it. */
+    /** Creates the model. */
     record Factory() implements ModelFactory {
         @Override
         public String name() {
@@ -57,7 +58,7 @@ final class ConsistencyChecker implements StateMachine {
         }
     }
 
-    /** What a node holds: nothing to ask. */
+    /** The model's API, which has no methods. */
     record Held() implements Model {
         @Override
         public Object api() {

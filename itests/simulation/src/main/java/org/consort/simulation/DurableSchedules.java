@@ -13,7 +13,7 @@ import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
 
-/** Schedules for groups with logs on disk: all processes die at once, again and again, and disks fail in every way. */
+/** Schedules for groups with logs on disk: all processes die at once, repeatedly, and disks fail in every way. */
 final class DurableSchedules {
 
     private static final long SETTLED_MILLIS = 5_000;

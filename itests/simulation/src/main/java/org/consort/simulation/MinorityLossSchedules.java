@@ -12,8 +12,9 @@ import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * Schedules in which a minority of the members dies at the worst moment, again and again: while a partition heals, while others still receive the group's
- * state, or without any other fault. Links can be slow, disks full, empty or copied, and clocks behind. Nothing may be lost.
+ * Schedules in which a minority of the members dies at the worst moment, repeatedly: while a partition heals, while
+ * others still receive the group's state, or without any other fault. Links can be slow, disks full, empty or copied,
+ * and clocks behind. Nothing may be lost.
  */
 final class MinorityLossSchedules {
 
@@ -45,7 +46,7 @@ final class MinorityLossSchedules {
         for (long rounds = random.between(1, 3); rounds > 0; rounds--) {
             long outage = isComplete || random.chance(0.3) ? 0 : random.between(50, 1_500);
             for (int i = outage == 0 ? members : 0; i < members; i++) {
-                // Often nobody reaches anybody, as when a switch restarts.
+                // Often all links are cut, as when a switch restarts.
                 if (random.chance(0.6)) {
                     long until = outage + random.between(0, 40);
                     faults.add(new Schedule.Timed(at, new Fault.Split(Set.of(RandomSchedules.name(i)), until)));

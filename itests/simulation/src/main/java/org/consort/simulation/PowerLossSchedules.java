@@ -30,7 +30,7 @@ final class PowerLossSchedules {
             if (random.chance(0.7)) {
                 faults.add(new Schedule.Timed(at, new Fault.Split(Set.of(last), random.between(100, OUTAGE_MILLIS))));
             }
-            // Often all at once, about when the others go on without the one that is cut off.
+            // Often all at once, about when the others continue without the one that is cut off.
             boolean together = random.chance(0.6);
             long diskMicros = random.chance(0.5) ? random.between(10_000, 80_000) : 0;
             long from = together ? random.between(SUSPICION_MILLIS, SUSPICION_MILLIS + 300) : 0;

@@ -42,7 +42,7 @@ public enum QuorumRuns implements Runs {
     ADVERSE(Levels.CONTRADICTORY_SEEDS, AdverseSchedules::inMemory),
     /** The same with logs on disk. */
     DURABLE_ADVERSE(Levels.DURABLE_CONTRADICTORY_SEEDS, AdverseSchedules::onDisk),
-    /** Whole nodes that go from the ring to the quorum protocol and back while all else goes wrong. */
+    /** Whole nodes that go from the ring to the quorum protocol and back during the other faults. */
     PROTOCOLS(Levels.PROTOCOLS, QuorumRuns::changingProtocols),
     /** The same with two transports, between which the group moves back and forth. */
     TRANSPORTS(Levels.TRANSPORTS, seed -> TransportMigrationSchedules.in(changingProtocols(seed))),
@@ -64,9 +64,9 @@ public enum QuorumRuns implements Runs {
     REPLACED_DURABLE(Levels.DURABLE, seed -> BundleUpdateSchedules.in(DurableSchedules.of(seed))),
     /** Quorum machines that are asked for reads. */
     READS(Levels.BARE, seed -> Runs.reading(schedule(seed))),
-    /** Whole nodes that read, while they go from one protocol to the other and all else goes wrong. */
+    /** Whole nodes that read, while they go from one protocol to the other and other faults occur. */
     READERS(Levels.PROTOCOLS, seed -> Runs.reading(changingProtocols(seed))),
-    /** Whole nodes on either protocol whose operators use force, most of them only where it is due. */
+    /** Whole nodes on either protocol whose operators use force, most of them only where it is justified. */
     FORCED(Levels.PROTOCOLS, seed -> forced(changingProtocols(seed), Levels.EITHER)),
     /** Whole nodes with logs on disk, killed all together, whose operators use force, while the group moves between two transports. */
     FORCED_DURABLE(
@@ -91,13 +91,13 @@ public enum QuorumRuns implements Runs {
 
         static final SimulationLevel WHOLE = new SimulationLevel.Whole(plan(SURVIVAL, new QuorumFactory()));
 
-        /** None may stall. */
+        /** No group may stall. */
         static final SimulationLevel STRICT = new SimulationLevel.Whole(plan(left -> false, new QuorumFactory()));
 
         static final SimulationLevel PARTIAL_SEEDS =
                 new SimulationLevel.Whole(plan(SURVIVAL, new QuorumFactory()).with(SeedLists.PARTIAL));
 
-        /** On the ring, a member that says it can't continue is believed: the ring's own runs check more closely. */
+        /** On the ring, any reported stall is accepted. The ring's own runs check this more strictly. */
         private static final ClusterSim.Plan BOTH = plan(
                 left -> left.stream().noneMatch(QuorumRuns::isOnQuorum) || SURVIVAL.mayStandStill(left),
                 new RingFactory(),

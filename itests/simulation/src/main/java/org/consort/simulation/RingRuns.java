@@ -32,11 +32,11 @@ public enum RingRuns implements Runs {
     LARGE(Levels.BARE, seed -> large(schedule(seed))),
     /** Whole nodes that compare their states by votes, and send messages that are cut into fragments. */
     CONSISTENCY(Levels.CONSISTENCY, RingRuns::schedule),
-    /** The same, and their stack is changed while all else goes wrong. */
+    /** The same, and their stack is changed during the other faults. */
     STACKS(Levels.CONSISTENCY, RingRuns::withStackChanges),
     /** The same with two transports, between which the group moves back and forth. */
     TRANSPORTS(Levels.TRANSPORTS, seed -> TransportMigrationSchedules.in(withStackChanges(seed))),
-    /** The same nodes, whose modules are updated in place while all else goes wrong. */
+    /** The same nodes, whose modules are updated in place during the other faults. */
     REPLACED(Levels.CONSISTENCY, RingRuns::replaced),
     /** Whole nodes whose machines lose power, while one of them may be cut off. */
     POWER_LOSS(Levels.PARTIAL_SEEDS, PowerLossSchedules::of),
@@ -46,7 +46,7 @@ public enum RingRuns implements Runs {
     ADVERSE(Levels.CONTRADICTORY_SEEDS, AdverseSchedules::inMemory),
     /** Ring machines that are asked for reads. */
     READS(Levels.BARE, seed -> Runs.reading(schedule(seed))),
-    /** Whole nodes that read, while their stack is changed and all else goes wrong. */
+    /** Whole nodes that read, while their stack is changed and other faults occur. */
     READERS(Levels.CONSISTENCY, seed -> Runs.reading(withStackChanges(seed))),
     /** Ring machines that bypass silent members long before they suspect them. */
     BYPASS(Levels.BARE_LONG_TIMEOUT, BypassSchedules::of),
@@ -153,7 +153,7 @@ public enum RingRuns implements Runs {
         List<Schedule.Timed> changes = new ArrayList<>();
         for (long left = random.between(1, 5); left > 0; left--) {
             String who = RandomSchedules.name(random.below(schedule.members()));
-            // Now and then in the middle of what goes wrong: a vote that a view change interrupts, a crash after the
+            // Occasionally in the middle of what goes wrong: a vote that a view change interrupts, a crash after the
             // last answer.
             long at = schedule.faults().isEmpty() || random.chance(0.4)
                     ? random.between(0, schedule.load().millis())

@@ -10,7 +10,7 @@ public interface Runs {
     /** Runs the schedule of a seed; a run that fails is traced. */
     SimResult run(long seed);
 
-    /** Runs the schedule of a seed and keeps so many lines of what happened. */
+    /** Runs the schedule of a seed and keeps this many lines of the trace. */
     SimResult trace(long seed, int lines);
 
     /** The command that reproduces this run. */
@@ -35,7 +35,7 @@ public interface Runs {
         run(seed).orThrow(replayCommand(seed));
     }
 
-    /** A schedule whose members read now and then, some of them often. */
+    /** A schedule whose members read occasionally, some of them often. */
     static Schedule reading(Schedule schedule) {
         SeededRandom random = new SeededRandom(schedule.seed() + 3);
         return schedule.load(schedule.load().reading(random.between(3_000, 30_000)));

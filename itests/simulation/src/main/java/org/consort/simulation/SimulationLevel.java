@@ -13,7 +13,7 @@ interface SimulationLevel {
     /** Runs a schedule; a run that fails is traced. */
     SimResult run(Schedule schedule);
 
-    /** Runs a schedule once and keeps so many lines of what happened. */
+    /** Runs a schedule once and keeps this many lines of the trace. */
     SimResult trace(Schedule schedule, int lines);
 
     /** Machines of a protocol over the simulator's minimal host. */

@@ -6,7 +6,7 @@ import org.consort.testkit.sim.SimResult;
 
 /**
  * Runs fresh seeds until the time is over: {@code Soak RUNS SECONDS [FIRST_SEED [PROTOCOL]]}, with the names of
- * {@link RingRuns} or {@link QuorumRuns}. Ends with 1 if any failed.
+ * {@link RingRuns} or {@link QuorumRuns}. Exits with 1 if any failed.
  */
 public final class Soak {
 
@@ -14,7 +14,7 @@ public final class Soak {
 
     private Soak() {}
 
-    /** See the class. */
+    /** Runs the soak test. */
     public static void main(String[] arguments) {
         if (arguments.length < 2) {
             System.err.println("usage: Soak RUNS SECONDS [FIRST_SEED [ring|quorum]]; ring " + List.of(RingRuns.values())

@@ -12,7 +12,7 @@ import org.consort.testkit.sim.SeededRandom;
 /** Adds moves between two transports to a schedule, and closes ports that the group no longer uses. */
 final class TransportMigrationSchedules {
 
-    /** The transport beside the one that groups are founded on. */
+    /** The second transport, on which no group is founded. */
     static final String OTHER = "moon";
 
     private static final String FIRST = "sim";

@@ -1,6 +1,6 @@
 /**
  * Thousands of faulty schedules over the real host, ring and models. Read {@link org.consort.simulation.Runs} first;
- * {@link org.consort.simulation.Soak} runs them for as long as one likes.
+ * {@link org.consort.simulation.Soak} runs them for a given time.
  */
 @NullMarked
 package org.consort.simulation;

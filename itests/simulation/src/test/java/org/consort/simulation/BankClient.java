@@ -265,7 +265,7 @@ final class BankClient {
         });
     }
 
-    /** What was asked for. */
+    /** A pending request. */
     private record Request(String what, long called, List<Access> reads, Map<String, String> writes) {}
 
     private void recordOutcome(Request asked, Outcome<?> reply) {

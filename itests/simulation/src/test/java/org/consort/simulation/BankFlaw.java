@@ -14,7 +14,7 @@ import org.consort.spi.model.StateMachineContext;
 
 /** Flaws that are planted in a database. */
 enum BankFlaw {
-    /** Nothing. */
+    /** No flaw. */
     NONE,
     /** What is written under a lock is not refused when the lock has passed on. */
     TAKES_STALE_TOKENS,

@@ -27,7 +27,10 @@ import org.consort.testkit.check.StrictSerializability;
 import org.consort.testkit.check.WatchCompleteness;
 import org.consort.testkit.sim.SeededRandom;
 
-/** The database with a client at each node, which begins an operation now and then, as long as the timers of its machines run. */
+/**
+ * The database with a client at each node, which begins an operation occasionally, as long as the timers of its
+ * machines run.
+ */
 final class BankWorkload extends WrappedFactory {
 
     /** The read point of a member that asks no other: whatever revision it has. */

@@ -12,7 +12,10 @@ import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.protocol.Tally;
 
-/** A machine whose timers also drive a client, so that the client does something now and then as long as the machine is in the group. */
+/**
+ * A machine whose timers also drive a client, so that the client does something occasionally as long as the machine is
+ * in the group.
+ */
 final class ClientDriver implements StateMachine {
 
     private static final long TOKEN = Long.MIN_VALUE;

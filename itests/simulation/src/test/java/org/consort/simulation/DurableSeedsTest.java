@@ -35,7 +35,7 @@ class DurableSeedsTest {
     }
 
     /**
-     * A batch that stood in two segments; a view with a member that had only an old log; an incarnation used twice; a
+     * A batch that was in two segments; a view with a member that had only an old log; an incarnation used twice; a
      * flipped header; a member that admits nobody; what a leader's disk never got.
      */
     @ParameterizedTest

@@ -17,15 +17,15 @@ import org.consort.testkit.abstraction.OrderedEntry;
 
 /** Flaws that are planted in equilibrium agreement. */
 enum EquilibriumFlaw {
-    /** Nothing. */
+    /** No flaw. */
     NONE,
-    /** What one member says counts for all. */
+    /** One member's report counts for all. */
     LEARNS_FROM_ONE,
     /** One member keeps its part of joined values to itself. */
     KEEPS_NAMES,
     /** One member reports a greater number than it has. */
     ADDS_MASS,
-    /** One member moves to where nobody has proposed to go. */
+    /** One member moves outside the range of the proposals. */
     STEPS_TOO_FAR;
 
     private static final int HEAD = 9;

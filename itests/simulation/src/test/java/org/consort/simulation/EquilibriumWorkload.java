@@ -22,7 +22,7 @@ import org.consort.testkit.check.SettledValuesAgree;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * Equilibrium agreement with a client at each node that proposes now and then, through all incarnations and versions of
+ * Equilibrium agreement with a client at each node that proposes occasionally, through all incarnations and versions of
  * the model, while messages get lost.
  */
 final class EquilibriumWorkload extends WrappedFactory {

@@ -11,7 +11,10 @@ import org.consort.spi.feature.StoredFeatures;
 import org.consort.testkit.sim.Application;
 import org.consort.testkit.sim.SeededRandom;
 
-/** A process with a runtime and a client. The client submits changes now and then, and sometimes detaches the runtime for a while. */
+/**
+ * A process with a runtime and a client. The client submits changes occasionally, and sometimes detaches the runtime
+ * for a while.
+ */
 final class FeaturesNode {
 
     final Application.Process process;

@@ -20,7 +20,9 @@ import org.consort.spi.feature.FeatureTask;
 import org.consort.spi.feature.StoredFeatures;
 import org.consort.testkit.sim.SeededRandom;
 
-/** The OSGi framework of a simulated process. It executes calls one at a time, takes its time, and fails now and then. */
+/**
+ * The OSGi framework of a simulated process. It executes calls one at a time, takes its time, and fails occasionally.
+ */
 final class FeaturesRuntime implements FeatureRuntime {
 
     static final StoredFeatures EMPTY_DISK = new StoredFeatures(FeatureSet.EMPTY, Map.of(), Instant.EPOCH);

@@ -48,7 +48,10 @@ class ForceTest {
                 .toList();
     }
 
-    /** Everything delivered by any of these up to the first forced view stands before it where the group continued. */
+    /**
+     * Everything that any of these members delivered before the first forced view must precede that view on the line
+     * that continued.
+     */
     private static void keepsAllThatTheReachableHad(SimResult result, Set<String> reachable) {
         Set<SubmissionTag> had = new HashSet<>();
         Map<String, Set<SubmissionTag>> byName = new java.util.HashMap<>();
@@ -265,8 +268,8 @@ class ForceTest {
     }
 
     /**
-     * A member whose disk was full set its old log aside to join the others, could write no new one, and founded the group anew when all
-     * processes were killed and it was the first to be back.
+     * A member whose disk was full set its old log aside to join the others, could write no new one, and founded the
+     * group again when all processes were killed and it was the first to be back.
      */
     @Test
     void a_member_that_has_only_a_log_set_aside_founds_no_group() {
@@ -274,8 +277,8 @@ class ForceTest {
     }
 
     /**
-     * A member that gave way moved to the transport of the side that prevailed, forgot on the way that it was to join without its log, and went back
-     * to the transport that the log named, again and again.
+     * A member that gave way moved to the transport of the side that prevailed, forgot on the way that it was to join
+     * without its log, and went back to the transport that the log named, repeatedly.
      */
     @ParameterizedTest
     @ValueSource(longs = {509_654, 1_841_016_462_038_859L})
@@ -284,8 +287,9 @@ class ForceTest {
     }
 
     /**
-     * A node that was forced became a member, and still moved to the transport that its old log named; one whose log was of another group moved to that
-     * group's transport, was refused there, and returned to the one that its log named, again and again.
+     * A node that was forced became a member, and still moved to the transport that its old log named; one whose log
+     * was of another group moved to that group's transport, was refused there, and returned to the one that its log
+     * named, repeatedly.
      */
     @ParameterizedTest
     @ValueSource(longs = {1_841_071_479_702_531L, 1_797_921_477_002_292L})

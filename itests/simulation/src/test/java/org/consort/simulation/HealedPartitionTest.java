@@ -82,8 +82,9 @@ class HealedPartitionTest {
     }
 
     /**
-     * Each of five members hears only its neighbours: no three of them can form a ring. They have to wait. Now and then, three of them form a view before
-     * the first of them notices that it does not hear the third, and exclude one more.
+     * Each of five members hears only its neighbours: no three of them can form a ring. They have to wait.
+     * Occasionally, three of them form a view before the first of them notices that it does not hear the third, and
+     * exclude one more.
      */
     @Test
     void members_in_a_chain_wait_for_links() {

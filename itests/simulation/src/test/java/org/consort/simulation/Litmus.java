@@ -45,10 +45,10 @@ record Litmus(String name, Mode mode, List<List<Step>> threads, Predicate<long[]
     /** Publishes what was written plainly. */
     record Release() implements Step {}
 
-    /** Waits until what it has written is acknowledged, and says so. */
+    /** Waits until its writes are acknowledged, and signals that. */
     record Signal() implements Step {}
 
-    /** Waits until so many have said so. */
+    /** Waits for this many signals. */
     record Await(int count) implements Step {}
 
     /** Reads what is there now, whatever the mode. */
@@ -84,7 +84,7 @@ record Litmus(String name, Mode mode, List<List<Step>> threads, Predicate<long[]
                 mode == Mode.PLAIN);
     }
 
-    /** The flag is seen, and what it stands for is not. */
+    /** The flag is seen, but the data that it guards is not. */
     private static Litmus messagePassing(Mode mode) {
         return new Litmus(
                 "message passing",

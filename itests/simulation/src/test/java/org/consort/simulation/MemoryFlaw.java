@@ -18,7 +18,7 @@ import org.consort.spi.model.StateMachineContext;
 
 /** Flaws that are planted in a shared memory. */
 enum MemoryFlaw {
-    /** Nothing. */
+    /** No flaw. */
     NONE,
     /** Volatile reads return what this member happens to have. */
     READS_WHAT_IT_HAS,
@@ -26,7 +26,7 @@ enum MemoryFlaw {
     IGNORES_EXPECTATIONS,
     /** The second of an entry's runs of bytes is written when the next entry is. */
     TEARS_ENTRIES,
-    /** Now and then, others' entries change places. */
+    /** Occasionally, others' entries change places. */
     SWAPS_ENTRIES,
     /** A session does not see its writes while they are in flight. */
     FORGETS_OWN_WRITES,

@@ -20,7 +20,10 @@ import org.consort.testkit.check.MemoryOrder;
 import org.consort.testkit.check.WatchCompleteness;
 import org.consort.testkit.sim.SeededRandom;
 
-/** The shared memory with a client at each node, which does something now and then, through all incarnations and versions of the model. */
+/**
+ * The shared memory with a client at each node, which does something occasionally, through all incarnations and
+ * versions of the model.
+ */
 final class MemoryWorkload extends WrappedFactory {
 
     static final int PARTIES = 3;

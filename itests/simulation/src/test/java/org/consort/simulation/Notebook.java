@@ -6,15 +6,13 @@ import java.util.concurrent.CompletableFuture;
 /** A service that keeps a list of notes. */
 interface Notebook {
 
-    /** Where a note stands, and as what. */
+    /** A note's position and content. */
     record Place(String lineage, int number, String as) {}
 
-    /** All that there is. */
+    /** All notes. */
     record Page(String lineage, List<String> notes) {}
 
-    /** Adds one. */
     CompletableFuture<Place> add(String note);
 
-    /** Reads all. */
     CompletableFuture<Page> all();
 }

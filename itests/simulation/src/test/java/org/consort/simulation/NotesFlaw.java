@@ -16,7 +16,7 @@ import org.consort.spi.replication.SpeculativeResult;
 
 /** Flaws that are planted in replicated services. */
 enum NotesFlaw {
-    /** Nothing. */
+    /** No flaw. */
     NONE,
     /** A primary answers with a result before the log has it. */
     TELLS_TOO_SOON,
@@ -24,7 +24,7 @@ enum NotesFlaw {
     REPEATS_AFTER_TAKEOVER,
     /** A snapshot has the last checkpoint, without the calls that were queued since. */
     FORGETS_QUEUED_CALLS,
-    /** One of the objects misses a call now and then. */
+    /** One of the objects misses a call occasionally. */
     SKIPS_CALLS;
 
     /** The algorithm as the flawed member runs it. */

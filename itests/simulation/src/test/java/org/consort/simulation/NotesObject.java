@@ -20,7 +20,7 @@ class NotesObject implements Notebook, Replicated {
     private final String pen;
 
     /**
-     * Makes an empty one.
+     * Creates an empty one.
      *
      * @param pen a mark that it writes behind each note, different from that of the others
      */

@@ -25,7 +25,10 @@ import org.consort.spi.protocol.Tally;
 import org.consort.testkit.check.CallsExactlyOnce;
 import org.consort.testkit.sim.SeededRandom;
 
-/** Replicated services with a client at each node, which does something now and then, as long as the timers of its machines run. */
+/**
+ * Replicated services with a client at each node, which does something occasionally, as long as the timers of its
+ * machines run.
+ */
 final class NotesWorkload extends WrappedFactory {
 
     private static final long GAP_NANOS = 8_000_000L;

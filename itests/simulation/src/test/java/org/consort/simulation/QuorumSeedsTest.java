@@ -74,7 +74,10 @@ class QuorumSeedsTest {
         QuorumRuns.WORLD.pass(1841115219561186L);
     }
 
-    /** A joiner was counted, but had not begun; or the group was just changing its voters. Those that are left still find an end. */
+    /**
+     * A joiner was counted, but had not begun; or the group was just changing its voters. The remaining members still
+     * recover.
+     */
     @Test
     void a_majority_that_can_not_elect_continues_with_the_remaining_copies() {
         QuorumRuns.WORLD.pass(1841115219556779L);

@@ -20,7 +20,7 @@ import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.Test;
 
-/** Members report trouble while it lasts, and only then. */
+/** Members report a problem while it lasts, and only then. */
 class ReportedStateTest {
 
     private final StateRecorder hearing = new StateRecorder();

@@ -122,7 +122,7 @@ class RetainedStateTest {
         SimResult result = runs.apply(schedule);
 
         result.orThrow("seed " + seed + ", " + faults);
-        // If the group is founded anew, nothing of this is recorded.
+        // If the group is founded again, nothing of this is recorded.
         List<Event.Stood> stood = result.history().all(Event.Stood.class);
         boolean hasOnlyOneHadIt =
                 members == 1 && result.history().all(Event.Adopted.class).isEmpty();

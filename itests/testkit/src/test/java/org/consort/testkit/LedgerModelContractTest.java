@@ -84,7 +84,7 @@ class LedgerModelContractTest extends AbstractionContract {
         }
     }
 
-    /** What its users would hold, if it had any. */
+    /** The model's API, which is unused. */
     private record Ledger(Bug bug, TreeMap<Long, Long> shared) implements Model {
         @Override
         public Object api() {

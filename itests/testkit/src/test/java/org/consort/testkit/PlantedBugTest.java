@@ -31,7 +31,7 @@ import org.consort.testkit.sim.VirtualClock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each property catches the bug it is there for, and says so about no correct run. */
+/** Each property catches its planted bug, and reports nothing for correct runs. */
 @Tag("full")
 class PlantedBugTest {
 

@@ -31,14 +31,14 @@ public final class Impure {
         }
     }
 
-    /** Draws. */
+    /** Uses a random number. */
     public static final class DrawsRandom {
         int draw() {
             return ThreadLocalRandom.current().nextInt();
         }
     }
 
-    /** Draws too. */
+    /** Uses a random UUID. */
     public static final class DrawsUuid {
         UUID draw() {
             return UUID.randomUUID();
@@ -68,14 +68,14 @@ public final class Impure {
         }
     }
 
-    /** Starts many. */
+    /** Starts a thread pool. */
     public static final class UsesPool {
         ExecutorService make() {
             return Executors.newCachedThreadPool();
         }
     }
 
-    /** Borrows the JVM's. */
+    /** Uses the common pool. */
     public static final class UsesCommonPool {
         CompletableFuture<Integer> later() {
             return CompletableFuture.supplyAsync(() -> 1);
@@ -91,7 +91,7 @@ public final class Impure {
         }
     }
 
-    /** Locks by keyword. */
+    /** Uses synchronized. */
     public static final class Synchronizes {
         synchronized int one() {
             return 1;

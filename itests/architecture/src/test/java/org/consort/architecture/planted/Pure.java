@@ -8,7 +8,6 @@ public final class Pure {
 
     private long total;
 
-    /** Adds. */
     public CompletableFuture<Long> add(long value, Executor callbacks) {
         total += value;
         return CompletableFuture.completedFuture(total).thenApplyAsync(sum -> sum + 1, callbacks);

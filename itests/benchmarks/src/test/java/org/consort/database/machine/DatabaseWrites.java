@@ -17,7 +17,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** What each member does for a write of the database, when it stands in the log. The first touch of memory is not counted. */
+/** The cost of applying a database write at each member. The first touch of memory is not counted. */
 @Fork(jvmArgs = {"-Xms2g", "-Xmx2g", "-XX:+AlwaysPreTouch"})
 @State(Scope.Thread)
 public class DatabaseWrites {
@@ -25,7 +25,7 @@ public class DatabaseWrites {
     private static final String TABLE = "bench";
     private static final int BYTES = 1024;
 
-    /** Of the table. */
+    /** The size of the table. */
     @Param({"4800", "100000"})
     private int rows;
 

@@ -14,7 +14,7 @@ import org.openjdk.jmh.annotations.State;
 @State(Scope.Thread)
 public class SealedFrames {
 
-    /** Of each frame. */
+    /** The size of each frame. */
     @Param({"1024", "65536"})
     private int bytes;
 
@@ -58,7 +58,7 @@ public class SealedFrames {
         pass(authenticated);
     }
 
-    /** AES-GCM there and back, without any code of Consort. */
+    /** AES-GCM encryption and decryption, without any code of Consort. */
     @Benchmark
     public int cipherAlone() throws GeneralSecurityException {
         nonce[0]++;

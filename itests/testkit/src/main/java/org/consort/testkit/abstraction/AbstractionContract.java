@@ -149,7 +149,7 @@ public abstract class AbstractionContract {
         assertEquals(fresh(sponsor.state()), heard, "as if it were the first");
     }
 
-    /** What is heard of the entries from 50 on in a first incarnation. */
+    /** The notifications that a first incarnation produces for the entries from 50 on. */
     private List<String> fresh(byte[] state) throws IOException {
         List<String> heard = new ArrayList<>();
         TestedModel model = new TestedModel(factory(), settings());

@@ -26,7 +26,7 @@ final class TestedModel {
 
     static final View VIEW = view(1, 1, 2);
 
-    /** One incarnation: what its machine asked for, and the machine. */
+    /** One incarnation: its machine, and the context that records the machine's requests. */
     private record Incarnation(RecordingContext context, StateMachine machine) {}
 
     private final SlabLedger slabs = new SlabLedger();
@@ -35,7 +35,7 @@ final class TestedModel {
     private Optional<Incarnation> incarnation = Optional.empty();
     private int incarnations;
 
-    /** Makes a model that has no machine yet. */
+    /** Creates a model that has no machine yet. */
     TestedModel(ModelFactory factory, Map<String, String> settings) {
         model = factory.create(new Settings("contract", settings), group);
     }

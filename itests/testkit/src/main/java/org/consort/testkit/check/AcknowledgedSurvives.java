@@ -59,7 +59,7 @@ public final class AcknowledgedSurvives implements Property {
         return !deaths.areMinority();
     }
 
-    /** The view that the promise refers to, and who has died or left. */
+    /** The view that the guarantee refers to, and the members that have died or left. */
     private static final class Deaths {
         private final Set<ViewId> views = new HashSet<>();
         private final Set<MemberId> known = new HashSet<>();
@@ -112,7 +112,10 @@ public final class AcknowledgedSurvives implements Property {
         }
     }
 
-    /** What the state of each process contains. A digest names one sequence of submissions, whichever process has applied them. */
+    /**
+     * The submissions in the state of each process. A digest names one sequence of submissions, whichever process has
+     * applied them.
+     */
     private static final class States {
         private record Step(long before, SubmissionTag tag) {}
 

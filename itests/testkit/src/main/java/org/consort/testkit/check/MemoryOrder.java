@@ -38,7 +38,7 @@ public final class MemoryOrder {
             Map<String, Long> reads,
             Map<String, Long> writes) {}
 
-    /** What a session read, or learned from an answer, in the order of its program. */
+    /** A session's read or response, in program order. */
     private record Step(String session, String cell, long value, Optional<Long> own, long told) {}
 
     private final List<Operation> operations = new ArrayList<>();
@@ -114,7 +114,7 @@ public final class MemoryOrder {
         return Optional.empty();
     }
 
-    /** In the order of the calls: no operation stands before one that was answered before it was called. */
+    /** Checks real-time order: no operation may precede one that completed before it was called. */
     private Optional<String> realTimeViolation() {
         List<Operation> byCall = new ArrayList<>(operations);
         byCall.sort(Comparator.comparingLong(Operation::called));
@@ -135,7 +135,7 @@ public final class MemoryOrder {
         return Optional.empty();
     }
 
-    /** Puts each session at the earliest place where it can be, after each of its steps. */
+    /** Assigns each session the earliest possible log position after each of its steps. */
     private Optional<String> monotonicityViolation() {
         Map<String, Long> places = new HashMap<>();
         for (Step step : steps) {
@@ -168,7 +168,7 @@ public final class MemoryOrder {
                 .findFirst();
     }
 
-    /** The first place from this one on where the cell has the value. */
+    /** The first position from this one on at which the cell has the value. */
     private Optional<Long> from(long place, Step step) {
         NavigableMap<Long, Long> versions = versions(step.cell());
         Map.Entry<Long, Long> present = versions.floorEntry(place);

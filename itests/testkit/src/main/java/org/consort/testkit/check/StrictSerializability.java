@@ -116,7 +116,7 @@ public final class StrictSerializability {
         return Optional.empty();
     }
 
-    /** In the order of the calls: no operation stands before one that was answered before it was called. */
+    /** Checks real-time order: no operation may precede one that completed before it was called. */
     private Optional<String> realTimeViolation() {
         List<Operation> byCall = new ArrayList<>(operations);
         byCall.sort(Comparator.comparingLong(Operation::called));

@@ -32,7 +32,7 @@ public final class WatchCompleteness {
         }
     }
 
-    /** A write; or a gap, if it says nothing. */
+    /** A write, or a gap if the text is empty. */
     private record Notification(long from, long to, String what) {}
 
     private final List<Listener> listeners = new ArrayList<>();

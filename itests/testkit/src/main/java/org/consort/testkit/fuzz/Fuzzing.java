@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Fuzzing {
 
-    /** Zero for the few tries of a build, which take some seconds. */
+    /** Zero for the short run of a normal build, which takes a few seconds. */
     private static final int SECONDS = Integer.getInteger("consort.fuzz", 0);
 
     private static final int TRIES = 100_000;
@@ -35,7 +35,7 @@ public final class Fuzzing {
         survives(target, TRIES);
     }
 
-    /** The same, with so many tries in a build. */
+    /** The same, with this many inputs in a normal build. */
     public static void survives(Class<?> target, int tries) {
         Path found = Path.of("target", "fuzz", target.getSimpleName());
         Path kept = Path.of("src", "test", "resources", "fuzz", target.getSimpleName());
@@ -69,11 +69,11 @@ public final class Fuzzing {
     private static List<String> command(Class<?> target, int tries, Path found, Path kept) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        // Jazzer takes each use of Unsafe for an attack.
+        // Jazzer reports every use of Unsafe as a finding.
         command.addAll(List.of("-Dio.netty.noUnsafe=true", "-Xmx256m", "-cp", System.getProperty("java.class.path")));
         command.addAll(List.of("com.code_intelligence.jazzer.Jazzer", "--target_class=" + target.getName()));
         command.addAll(List.of("--instrumentation_includes=org.consort.**", "--reproducer_path=target/fuzz"));
-        // A build makes the same tries each time, however slow the machine; a longer run makes others.
+        // A normal build tries the same inputs each time, however slow the machine is. A longer run tries others.
         command.addAll(
                 SECONDS > 0
                         ? List.of("-max_total_time=" + SECONDS)

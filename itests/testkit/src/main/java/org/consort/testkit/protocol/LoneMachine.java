@@ -43,7 +43,7 @@ final class LoneMachine implements ProtocolContext {
         this(factory, members, pending, Integer.MAX_VALUE);
     }
 
-    /** The epoch ends with the last of so many deliveries. */
+    /** The epoch ends after this many deliveries. */
     LoneMachine(ProtocolFactory factory, int members, List<Delivery> pending, int last) {
         this.last = last;
         view = view(members);

@@ -27,7 +27,7 @@ import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** What one machine promises, and a group in which nothing goes wrong. */
+/** The guarantees of a single machine, and of a group without faults. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class MachineClauses extends ProtocolSuite {
 
@@ -68,7 +68,7 @@ abstract class MachineClauses extends ProtocolSuite {
             ProtocolSim sim = started(silent(2, 3));
             run(sim, 500);
             sim.submit(sender, Delivery.ATOMIC);
-            // Without faults a hop takes at most 2 ms; about 2n hops are allowed, and as much again.
+            // Without faults a hop takes at most 2 ms; about 2n hops are allowed, doubled as a margin.
             run(sim, 2 * 3 * 2 * 2);
             assertEquals(3, sim.history().all(Event.Delivered.class).size(), "delivered in 24 ms, from " + sender);
             pass(sim);
@@ -123,7 +123,7 @@ abstract class MachineClauses extends ProtocolSuite {
         assertEquals(0, lone.held());
     }
 
-    /** Without it every stall would be forgiven. */
+    /** Without it, every stall would be accepted. */
     @Test
     protected void who_votes_is_in_the_statistics_if_that_tells_who_may_stand_still() {
         if (survival() instanceof ByVotes votes) {
@@ -134,7 +134,7 @@ abstract class MachineClauses extends ProtocolSuite {
         }
     }
 
-    /** Others drop what is behind the end, so it has to move on to the next epoch. */
+    /** The others drop blocks after the end of the epoch, so these must be carried over to the next one. */
     @Test
     protected void what_is_behind_the_end_of_the_epoch_is_handed_over() {
         LoneMachine lone =

@@ -21,7 +21,7 @@ import org.consort.testkit.sim.VirtualClock;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
 
-/** What the parts of the contract share. */
+/** The base class of the parts of the contract. */
 abstract class ProtocolSuite {
 
     private static final String IN_A_REACTOR =
@@ -29,7 +29,7 @@ abstract class ProtocolSuite {
 
     private String running = "";
 
-    /** Makes the machines to be tested. */
+    /** Creates the machines to be tested. */
     protected abstract ProtocolFactory factory();
 
     /** Generates settings for a random schedule: whatever is valid for that many members under that policy. None by default. */
@@ -37,12 +37,14 @@ abstract class ProtocolSuite {
         return Map.of();
     }
 
-    /** What the protocol survives: by default, deaths one by one and all at once, down to a single member. */
+    /**
+     * The failures that the protocol survives: by default, deaths one by one and all at once, down to a single member.
+     */
     protected SurvivalPolicy survival() {
         return new ByContact();
     }
 
-    /** The policies that the protocol takes; a random schedule with another one is run under a majority policy. */
+    /** The policies that the protocol supports; a random schedule with another one is run under a majority policy. */
     protected Set<View.Policy> policies() {
         return Set.of(View.Policy.values());
     }

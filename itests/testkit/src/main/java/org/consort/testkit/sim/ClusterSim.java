@@ -277,7 +277,7 @@ public final class ClusterSim {
         return condition.getAsBoolean();
     }
 
-    // For its parts.
+    // Used by the other classes of the simulation.
 
     /** Whether no member is left that has the group's state, so that nothing more is expected. */
     boolean isLost() {

@@ -14,8 +14,9 @@ import org.consort.testkit.check.Event;
 import org.consort.testkit.check.History;
 
 /**
- * Tells a group that rightly stalls at the end of a {@link ClusterSim} run from one that fails to continue: the policy must not allow the remaining
- * members to continue, or all members must have left, each at its own request.
+ * Distinguishes a group that legitimately stalls at the end of a {@link ClusterSim} run from one that fails to
+ * continue: the policy must not allow the remaining members to continue, or all members must have left, each at its own
+ * request.
  */
 final class LivenessCheck {
 
@@ -64,9 +65,10 @@ final class LivenessCheck {
     }
 
     /**
-     * All members of a view left or died, the last of them left as the last member, and with them the group ended. No member that was excluded from
-     * it can bring it back; but only in a run with faults that exclude members. The same holds when no member is left at all, since the last ones
-     * gave up for lack of a module, and the one node that may found the group anew was told to leave.
+     * All members of a view left or died, the last of them left as the last member, and with them the group ended. No
+     * member that was excluded from it can bring it back; but only in a run with faults that exclude members. The same
+     * holds when no member is left at all, since the last ones gave up for lack of a module, and the one node that may
+     * found the group again was told to leave.
      */
     boolean isDissolved(List<SimNode> alive) {
         boolean abandoned = schedule.faults().stream().anyMatch(timed -> timed.fault() instanceof Fault.Replace)

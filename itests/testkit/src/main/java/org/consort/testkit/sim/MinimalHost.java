@@ -29,7 +29,7 @@ final class MinimalHost implements ProtocolContext, SimEndpoint {
 
     private static final int HEADER = Integer.BYTES;
     private static final int OWN_BYTES = 5;
-    /** What a joiner gets: the log up to and including a view that it is in. */
+    /** A joiner's initial state: the log up to and including a view that it is in. */
     record Adopted(View view, long state, long epoch, Map<Integer, MemberId> ordinals) {}
 
     final SimSubmitter submitter;
@@ -296,7 +296,7 @@ final class MinimalHost implements ProtocolContext, SimEndpoint {
 
     @Override
     public void writable(MemberId peer) {
-        // The burst's end, which follows, is when a machine sends what waits.
+        // The machine sends its pending frames at the end of the burst, which follows.
     }
 
     @Override

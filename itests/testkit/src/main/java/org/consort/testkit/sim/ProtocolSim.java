@@ -294,7 +294,7 @@ public final class ProtocolSim {
         processes.excluded(host);
     }
 
-    /** True if what a peer says reaches a process now. */
+    /** True if a peer's frames currently reach a process. */
     boolean canReceiveFrom(MemberId self, MemberId peer) {
         return processes
                         .host(peer.name())
@@ -342,7 +342,7 @@ public final class ProtocolSim {
         long giveUpAt = clock.nowNanos() + SETTLE_NANOS;
         do {
             until(giveUpAt, processes::atRest);
-            // What nobody waits for any more may still be in flight; and a group is at rest only if it stays so.
+            // Frames that nobody waits for may still be in flight, so the group must stay quiescent for a while.
             until(clock.nowNanos() + GRACE_NANOS, () -> false);
         } while (!processes.atRest() && clock.nowNanos() < giveUpAt && failure.isEmpty());
     }

@@ -4,7 +4,7 @@ import java.util.List;
 import org.consort.Group;
 import org.consort.View;
 
-/** Whether the nodes of a {@link ClusterSim} have come to rest. */
+/** Detects when the nodes of a {@link ClusterSim} are quiescent. */
 final class Quiescence {
 
     private static final long TIMEOUT_NANOS = 5_000 * VirtualClock.MILLI;

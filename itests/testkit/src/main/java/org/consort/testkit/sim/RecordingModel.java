@@ -24,7 +24,7 @@ import org.consort.testkit.check.SubmissionTag;
 /** The model by which a {@link ClusterSim} sees the log: its state is a digest of all entries, and it records what happens. */
 final class RecordingModel implements StateMachine {
 
-    /** Makes the recording models of a simulation. */
+    /** Creates the recording models of a simulation. */
     record Factory(ClusterSim sim) implements ModelFactory {
         @Override
         public String name() {
@@ -42,7 +42,7 @@ final class RecordingModel implements StateMachine {
         }
     }
 
-    /** What a node holds: the recorder of its current incarnation. */
+    /** The model's API: the recorder of its current incarnation. */
     static final class NodeModel implements Model {
         private final ClusterSim sim;
         private Optional<RecordingModel> now = Optional.empty();

@@ -129,8 +129,8 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
         if (open) {
             open = false;
             process.remove(use, this);
-            // The goodbye: a port that closes after it proves nothing. Goodbyes of a transport that closes in a hurry
-            // may be lost.
+            // Sends goodbyes, after which a closed port proves nothing. They may be lost if the transport closes
+            // abruptly.
             for (SimProcess other : context.processes()) {
                 if (!process.isClosingTransport() || random.chance(0.5)) {
                     other.channel(use).ifPresent(channel -> channel.goodbye(id()));
@@ -221,7 +221,7 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
                 .flatMap(process -> process.channel(use));
     }
 
-    /** Nobody understands who calls at a port of another transport. */
+    /** A port of another transport does not understand the handshake. */
     private boolean isOwnTransport(String address) {
         return address.equals(SimContext.address(use.transport(), SimContext.nodeAt(address)));
     }

@@ -118,7 +118,7 @@ final class SimDisk implements Disk {
         full = isFull;
     }
 
-    /** Makes the next forces of files fail, so many times. */
+    /** Makes this many of the next fsyncs fail. */
     void failForces(int times) {
         failures = times;
     }
@@ -339,7 +339,7 @@ final class SimDisk implements Disk {
 
         @Override
         public void close() {
-            // What is stable is stable already.
+            // Closing does not make anything stable.
         }
     }
 }

@@ -11,12 +11,12 @@ interface SimEndpoint {
 
     SimThread simThread();
 
-    /** Which of several transports: links of one don't meet those of another. */
+    /** The name of the transport. Links of different transports are independent. */
     default String over() {
         return "";
     }
 
-    /** Proves who is at the other end of a link. */
+    /** Authenticates the other end of a link. */
     default Optional<LinkAuthenticator> guard() {
         return Optional.empty();
     }

@@ -57,7 +57,7 @@ final class SimFailureDetector {
         }
     }
 
-    /** What a dead member has left behind shows whether it helped to continue without this one. */
+    /** A dead member's crash report shows whether it helped the group to continue without this one. */
     private void checkDiedInContact(MemberId dead) {
         if (proven.contains(dead)
                 && !inContact.contains(dead)

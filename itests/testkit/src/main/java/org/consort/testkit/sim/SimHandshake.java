@@ -8,10 +8,10 @@ import org.consort.spi.transport.LinkAuthenticator;
 record SimHandshake(LinkAuthenticator.Dialled dialled, LinkAuthenticator.Accepted accepted) {
 
     /**
-     * Both ends prove themselves, as a transport has them do.
+     * Authenticates both ends, as a transport does.
      *
-     * @return nothing to prove if neither is guarded
-     * @throws LinkAuthenticator.Denied if one does not believe the other
+     * @return empty if neither has an authenticator
+     * @throws LinkAuthenticator.Denied if authentication fails
      */
     static Optional<SimHandshake> of(SimEndpoint from, SimEndpoint to) throws LinkAuthenticator.Denied {
         if (from.guard().isEmpty() && to.guard().isEmpty()) {

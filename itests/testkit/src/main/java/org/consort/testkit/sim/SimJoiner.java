@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.consort.Member;
 import org.consort.View;
 
-/** Brings one process into the group: asks a reachable member again and again, until some view has the process in it. */
+/** Brings one process into the group: asks a reachable member repeatedly, until some view has the process in it. */
 final class SimJoiner {
 
     /** How long a sponsor waits for a joiner that has lost the link to a member. */

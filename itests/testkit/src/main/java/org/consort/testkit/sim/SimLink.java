@@ -112,7 +112,7 @@ final class SimLink {
         });
     }
 
-    /** The path is whole again: what was lost on it breaks the link. */
+    /** The path has healed. The link breaks if it lost frames meanwhile. */
     void healed() {
         if (lossy) {
             breakLink("lost frames");

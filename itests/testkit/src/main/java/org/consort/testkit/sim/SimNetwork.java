@@ -73,7 +73,10 @@ final class SimNetwork {
         return link == null ? Offer.UNREACHABLE : link.offer(frame);
     }
 
-    /** A link is accepted by its receiver; gives the one between these two that was before, maybe itself. */
+    /**
+     * Records that the receiver has accepted a link. Returns the previous link between the two, which may be the same
+     * one.
+     */
     Optional<SimLink> incoming(SimLink link, SimEndpoint from, MemberId to) {
         return Optional.ofNullable(accepted.put(new Ends(from.over(), from.id(), to), link));
     }
@@ -92,7 +95,7 @@ final class SimNetwork {
                 .forEach(visitor);
     }
 
-    /** Gives a link up. */
+    /** Closes a link. */
     void disconnect(SimEndpoint from, MemberId to) {
         disconnect(new Ends(from.over(), from.id(), to));
     }

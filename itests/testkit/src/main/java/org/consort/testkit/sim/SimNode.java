@@ -233,7 +233,7 @@ final class SimNode {
         }
     }
 
-    /** Submits now and then until the load is over. */
+    /** Submits occasionally until the load is over. */
     void generateLoad(long endNanos) {
         Schedule.Load load = sim.schedule().load();
         long gap = random.between(0, 2 * load.gapMicros()) * 1_000;
@@ -245,7 +245,7 @@ final class SimNode {
         }
     }
 
-    /** Reads now and then until the load is over. */
+    /** Reads occasionally until the load is over. */
     void read(long endNanos) {
         Schedule.Load load = sim.schedule().load();
         long gap = readRandom.between(0, 2 * load.readGapMicros()) * 1_000;

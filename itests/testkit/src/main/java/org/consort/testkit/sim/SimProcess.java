@@ -149,12 +149,11 @@ final class SimProcess {
         }
     }
 
-    /** What reports the end of this process. */
+    /** The crash reporter of this process. */
     SimCrashReporter reporter() {
         return reporter;
     }
 
-    /** Dies. */
     void kill(boolean evident) {
         if (evident && runs()) {
             reporter.send();

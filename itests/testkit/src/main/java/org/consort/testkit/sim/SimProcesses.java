@@ -13,7 +13,7 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.testkit.check.Event;
 
-/** The nodes of a {@link ProtocolSim}: which are alive, which rejoin, and whether all have come to rest. */
+/** The nodes of a {@link ProtocolSim}: which are alive, which rejoin, and whether all are quiescent. */
 final class SimProcesses {
 
     private final ProtocolSim sim;

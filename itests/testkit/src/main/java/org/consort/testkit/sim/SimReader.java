@@ -17,7 +17,7 @@ final class SimReader {
         this.random = new SeededRandom(sim.schedule().seed() ^ host.id().hashCode());
     }
 
-    /** Reads now and then until the load is over. */
+    /** Reads occasionally until the load is over. */
     void begin() {
         Schedule.Load load = sim.schedule().load();
         if (load.readGapMicros() == 0) {

@@ -15,7 +15,7 @@ import org.consort.spi.protocol.Protocol;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.check.SubmissionTag;
 
-/** What the application of one process submits, and what of it was delivered. */
+/** Submits the load of one process, and tracks its delivery. */
 final class SimSubmitter {
 
     private record Waiting(SubmissionTag tag, int filling) {}

@@ -5,10 +5,13 @@ import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.Transport;
 
-/** A node's transport over the simulated network. It keeps to the contract, and makes use of all that the contract allows. */
+/**
+ * A node's transport over the simulated network. It obeys the contract, and exercises every behaviour that the contract
+ * allows.
+ */
 final class SimTransport implements Transport {
 
-    /** The one that groups begin on. */
+    /** The transport on which groups are founded. */
     static final String TYPE = "sim";
 
     private final SimProcess process;

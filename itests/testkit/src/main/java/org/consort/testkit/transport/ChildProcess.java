@@ -72,7 +72,7 @@ public final class ChildProcess implements AutoCloseable {
         return address;
     }
 
-    /** Kills it, so that it can't say good-bye. */
+    /** Kills it, so that it can't say goodbye. */
     public void kill() {
         process.destroyForcibly();
     }

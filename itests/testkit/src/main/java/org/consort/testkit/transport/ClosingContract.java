@@ -9,7 +9,7 @@ import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.Transport;
 import org.junit.jupiter.api.Test;
 
-/** Closing says good-bye, so that no peer takes it for a crash. After it the handler is not called any more. */
+/** Closing says goodbye, so that no peer takes it for a crash. After it the handler is not called any more. */
 public interface ClosingContract extends UsesTestBed {
 
     private static ChannelRequest request(String group) {

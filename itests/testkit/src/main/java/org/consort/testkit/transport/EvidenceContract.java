@@ -9,7 +9,7 @@ import org.consort.MemberId;
 import org.consort.spi.Frame;
 import org.junit.jupiter.api.Test;
 
-/** What a later incarnation of a member proves, and when. What real processes prove: {@link ProcessContract}. */
+/** When a later incarnation of a member is evidence of a crash. See {@link ProcessContract} for real processes. */
 public interface EvidenceContract extends UsesTestBed {
 
     @Test

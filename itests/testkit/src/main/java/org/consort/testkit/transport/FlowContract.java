@@ -34,7 +34,7 @@ public interface FlowContract extends UsesTestBed {
         int size = 64 * 1024;
         Slab slab = Slab.of(ByteBuffer.allocateDirect(size));
         int accepted = 0;
-        // The first BUSY may come before what lies between the two is full, too.
+        // The first BUSY may come before the buffers between the two ends are full.
         while (a.call(() -> a.channel().isWritable(b.id()))) {
             while (a.offer(b.id(), new Frame().putRange(slab, 0, size)) == Offer.ACCEPTED) {
                 accepted++;

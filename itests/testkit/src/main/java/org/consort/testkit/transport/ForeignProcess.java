@@ -5,7 +5,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import org.junit.jupiter.api.Assumptions;
 
-/** Sends messages to a transport's port as a process does that is no member: over a plain TCP connection. */
+/** Sends messages to a transport's port as a non-member process does, over a plain TCP connection. */
 public final class ForeignProcess {
 
     private static final int TIMEOUT_MILLIS = 20_000;

@@ -2,7 +2,7 @@ package org.consort.testkit.transport;
 
 import org.consort.spi.transport.Transport;
 
-/** What every transport guarantees, with encrypted links: all of it, and that no node gets a link without authentication. */
+/** The whole transport contract over encrypted links. In addition, no node may get a link without authentication. */
 public abstract class SecureTransportContract extends TransportContract implements AuthenticationContract {
 
     @Override

@@ -5,8 +5,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 /**
- * What every transport guarantees. An implementation extends this class and opens the transport. Each part of the
- * contract is an interface with tests.
+ * The contract test suite for a transport. An implementation extends this class and opens the transport. Each part of
+ * the contract is an interface with tests.
  */
 public abstract class TransportContract
         implements LinkContract,

@@ -29,7 +29,7 @@ public final class HostFrames {
 
     private HostFrames() {}
 
-    /** One try. */
+    /** Runs one input. */
     public static void fuzzerTestOneInput(byte[] bytes) {
         if (bytes.length == 0) {
             return;

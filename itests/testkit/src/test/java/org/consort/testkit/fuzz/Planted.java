@@ -1,11 +1,11 @@
 package org.consort.testkit.fuzz;
 
-/** A bug that random bytes do not find in so few tries, and those that coverage guides do. */
+/** A bug that coverage-guided fuzzing finds in a short run, but random input does not. */
 public final class Planted {
 
     private Planted() {}
 
-    /** One try. */
+    /** Runs one input. */
     public static void fuzzerTestOneInput(byte[] bytes) {
         if (bytes.length > 3 && bytes[0] == 'c') {
             if (bytes[1] == 0x17) {

@@ -8,7 +8,7 @@ import org.consort.View;
 import org.consort.testkit.check.SubmissionTag;
 import org.consort.testkit.sim.Payloads;
 
-/** What can be wrong with a {@link Sequencer} on purpose. */
+/** The bugs that can be planted in a {@link Sequencer}. */
 public enum Bug {
     NONE,
     /** Delivers what not everybody holds. */
@@ -42,7 +42,7 @@ public enum Bug {
     /** Forms a view with whichever members are left. */
     IGNORES_QUORUMS;
 
-    /** Swaps the next two items up to the end, now and then. */
+    /** Swaps the next two items up to the end, occasionally. */
     boolean swapsNext(List<Item> held, int next, int end) {
         boolean swaps = this == SWAPS && next + 2 <= end && next % 5 == 0;
         if (swaps) {

@@ -8,7 +8,7 @@ import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
 
-/** Makes sequencers, right or wrong. */
+/** Creates sequencers, with or without a bug. */
 public record SequencerFactory(Bug bug) implements ProtocolFactory {
 
     @Override

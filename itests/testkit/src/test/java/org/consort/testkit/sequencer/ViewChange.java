@@ -233,7 +233,7 @@ final class ViewChange {
         } else if (what == 1 && !view().contains(who.id())) {
             joiners.put(who.id(), who);
         } else if (what == 2) {
-            // Somebody promised to take part in a change that nobody leads any more: only a change sets it free.
+            // A member has promised a ballot that nobody leads any more. Only another view change unfreezes it.
             mine = new Ballot(Math.max(mine.attempt(), who.ordinal()), mine.rank());
             somebodyIsFrozen = true;
         }
