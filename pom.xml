@@ -67,7 +67,7 @@
     <module>distribution/maven/bom</module>
     <module>distribution</module>
     <module>itests/containers</module>
-    <!-- Last, since it looks at what all others have built. -->
+    <!-- Last, because it checks the output of all other modules. -->
     <module>itests/architecture</module>
   </modules>
 
@@ -89,19 +89,19 @@
     <jazzer.version>0.25.1</jazzer.version>
     <junit.version>6.1.3</junit.version>
     <netty.version>4.2.18.Final</netty.version>
-    <!-- What Spring Boot 3.5 selects. The full tier tests the TCP transport on it too. -->
+    <!-- The version that Spring Boot 3.5 selects. The full tier tests the TCP transport on it too. -->
     <netty41.version>4.1.135.Final</netty41.version>
     <slf4j.version>2.0.20</slf4j.version>
     <argLine/>
     <jvm.flags/>
-    <!-- A test that takes longer hangs. JUnit prints all threads, and interrupts it. -->
+    <!-- A test that takes longer is considered hung. JUnit prints all threads, and interrupts it. -->
     <test.timeout>5m</test.timeout>
     <!-- Generics are checked for null too where the compiler keeps their annotations: see the profile below. -->
     <nullaway.jspecify>false</nullaway.jspecify>
     <!-- Error Prone's own errors, and those of its warnings that have found real bugs in code like this. -->
     <error-prone.checks>-XepDisableAllWarnings -XepExcludedPaths:.*/generated-sources/.* -Xep:BadImport:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:DefaultCharset:ERROR -Xep:EqualsGetClass:ERROR -Xep:EqualsUnsafeCast:ERROR -Xep:Finally:ERROR -Xep:IntLongMath:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingOverride:ERROR -Xep:MixedMutabilityReturnType:ERROR -Xep:NarrowCalculation:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:ObjectToString:ERROR -Xep:ReferenceEquality:ERROR -Xep:StaticAssignmentInConstructor:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:ThreadPriorityCheck:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR -Xep:WaitNotInLoop:ERROR</error-prone.checks>
 
-    <!-- The archives are for people who download; a build for oneself needs only the folder. -->
+    <!-- The archives are only for downloads. A local build needs only the folder. -->
     <archives.skip>true</archives.skip>
     <bnd.baseline.skip>true</bnd.baseline.skip>
 
@@ -218,7 +218,7 @@
         <artifactId>consort-certificates</artifactId>
         <version>${project.version}</version>
       </dependency>
-      <!-- Fuzzing guided by coverage, as a program of its own: only tests have it on their class path. -->
+      <!-- Coverage-guided fuzzing, in a separate process. Only for tests. -->
       <dependency>
         <groupId>com.code-intelligence</groupId>
         <artifactId>jazzer</artifactId>
@@ -529,7 +529,7 @@
         <artifactId>org.apache.felix.log</artifactId>
         <version>1.3.0</version>
       </dependency>
-      <!-- Only tests have it on their class path: whether answers are what the contract says. -->
+      <!-- Only for tests: validates responses against the API contract. -->
       <dependency>
         <groupId>com.networknt</groupId>
         <artifactId>json-schema-validator</artifactId>
@@ -598,7 +598,7 @@
           <version>3.6.1</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <!-- Late: JaCoCo sets argLine during the build. A module with flags of its own begins with the same two. -->
+            <!-- Evaluated late, because JaCoCo sets argLine during the build. A module with its own flags begins with the same two. -->
             <argLine>@{argLine} ${test.flags}</argLine>
             <systemPropertyVariables>
               <consort.scale>${consort.scale}</consort.scale>
@@ -649,7 +649,7 @@ Consort-Holds: node
           <artifactId>bnd-baseline-maven-plugin</artifactId>
           <version>${bnd.version}</version>
           <configuration>
-            <!-- Until something is released there is nothing to compare with. -->
+            <!-- There is no baseline until the first release. -->
             <failOnMissing>false</failOnMissing>
           </configuration>
           <executions>
@@ -694,11 +694,11 @@ Consort-Holds: node
         <version>3.14.1</version>
         <configuration>
           <showWarnings>true</showWarnings>
-          <!-- A warning is an error or it is off: nobody reads a third kind. -->
+          <!-- Each warning is either an error or disabled, because other warnings get ignored. -->
           <compilerArgs>
             <arg>-Xlint:cast,dep-ann,deprecation,divzero,empty,fallthrough,finally,overloads,rawtypes,removal,static,unchecked,varargs</arg>
             <arg>-Werror</arg>
-            <!-- Texts put together by plain calls: linking each place at its first use is what a cold start pays for. -->
+            <!-- Concatenates strings without invokedynamic, because linking each call site slows down a cold start. -->
             <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
         </configuration>
@@ -802,7 +802,7 @@ Consort-Holds: node
               <execution>
                 <id>default-testCompile</id>
                 <configuration>
-                  <!-- A null in a test is a test that fails: proofs against it would be longer than the test. -->
+                  <!-- No null checks in tests: an unexpected null fails the test anyway, and the checks would bloat it. -->
                   <compilerArgs combine.children="append">
                     <arg>-Xplugin:ErrorProne ${error-prone.checks} -Xep:NullAway:OFF -XepOpt:NullAway:AnnotatedPackages=org.consort</arg>
                   </compilerArgs>
@@ -866,7 +866,7 @@ Consort-Holds: node
         <maven.test.skip>true</maven.test.skip>
       </properties>
       <build>
-        <!-- Apart, or a later build would take these classes for checked ones. -->
+        <!-- A separate folder, so that a later build does not mistake these classes for checked ones. -->
         <directory>${project.basedir}/target/quick</directory>
         <plugins>
           <plugin>
@@ -911,7 +911,7 @@ Consort-Holds: node
       </build>
     </profile>
     <profile>
-      <!-- What Maven Central requires: see docs/internals/releasing.md. -->
+      <!-- The requirements of Maven Central: see docs/internals/releasing.md. -->
       <id>release</id>
       <properties>
         <archives.skip>false</archives.skip>

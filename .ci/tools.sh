@@ -1,11 +1,11 @@
-# What .ci/run and .ci/outside share. Sourced by them.
+# Functions that .ci/run and .ci/outside source.
 
 die() {
     echo "ci: $*" >&2
     exit 1
 }
 
-# The JDK homes of a machine are wherever it puts them; the file "release" in each tells its version.
+# JDK locations differ between machines. The file "release" in each JDK has its version.
 jdk_home() {
     local wanted=$1 home
     for home in "${JAVA_HOME:-}" /usr/lib/jvm/* /opt/java/* /Library/Java/JavaVirtualMachines/*/Contents/Home; do

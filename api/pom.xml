@@ -31,13 +31,13 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <compilerArgs combine.children="append">
-            <!-- Links between docstrings lead somewhere. -->
+            <!-- Checks the links in Javadoc. -->
             <arg>-Xdoclint:reference/protected</arg>
           </compilerArgs>
         </configuration>
       </plugin>
       <plugin>
-        <!-- 'mvn -pl api javadoc:javadoc' makes the site of all that other code compiles against. -->
+        <!-- 'mvn -pl api javadoc:javadoc' generates the Javadoc of all public APIs. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>

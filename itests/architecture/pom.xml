@@ -10,15 +10,15 @@
   </parent>
   <artifactId>consort-architecture</artifactId>
   <name>Consort :: Architecture</name>
-  <description>The rules of layout and style, as tests over all modules</description>
+  <description>Architecture and style tests for all modules</description>
 
   <properties>
-    <!-- Nobody builds upon it. -->
+    <!-- No other module depends on it. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
-  <!-- All that is checked, so that it is built first. -->
+  <!-- All checked modules, so that they are built first. -->
   <dependencies>
     <dependency>
       <groupId>org.consort</groupId>
@@ -144,7 +144,7 @@
       <artifactId>consort-launcher</artifactId>
       <scope>test</scope>
       <exclusions>
-        <!-- ArchUnit would log by it, at its loudest. -->
+        <!-- ArchUnit would use it to log at the most verbose level. -->
         <exclusion>
           <groupId>ch.qos.logback</groupId>
           <artifactId>*</artifactId>
@@ -223,7 +223,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Tests only: there is nothing to pack. -->
+        <!-- This module has only tests, so it needs no jar. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

@@ -13,7 +13,7 @@
   <description>Benchmarks of Consort and comparable systems</description>
 
   <properties>
-    <!-- The measured products stand here and nowhere else: no other module needs them. -->
+    <!-- The measured products are declared only here, because no other module needs them. -->
     <jgroups.version>5.5.7.Final</jgroups.version>
     <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
     <zookeeper.version>3.9.6</zookeeper.version>
@@ -145,7 +145,7 @@
       <version>1.1.10.7</version>
       <scope>runtime</scope>
     </dependency>
-    <!-- etcd's interface. -->
+    <!-- For etcd's gRPC API. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty-shaded</artifactId>
@@ -203,7 +203,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- What the script "run" starts the members with. -->
+        <!-- The class path with which the script "run" starts the members. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <version>3.9.0</version>
@@ -220,7 +220,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Of the small benchmarks, which see what no bundle exports. -->
+            <!-- The class path of the microbenchmarks, which use packages that no bundle exports. -->
             <id>test-classpath</id>
             <phase>package</phase>
             <goals>

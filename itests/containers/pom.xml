@@ -13,7 +13,7 @@
   <description>Integration tests of the distribution</description>
 
   <properties>
-    <!-- Nobody builds upon it. -->
+    <!-- No other module depends on it. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <consort.target>target</consort.target>
@@ -22,7 +22,7 @@
   </properties>
 
   <dependencies>
-    <!-- Only for its place in the build: the tests run what it assembled. -->
+    <!-- Only for the build order: the tests run the assembled distribution. -->
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-distribution</artifactId>
@@ -47,7 +47,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- What the tests' own bundle is compiled against. -->
+    <!-- Compile dependencies of the tests' own bundle. -->
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-api</artifactId>
@@ -69,7 +69,7 @@
       <artifactId>consort-launcher</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Built before, for a project from outside that depends on them. -->
+    <!-- Built first, for an external project that depends on them. -->
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-junit</artifactId>
@@ -213,7 +213,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Tests alone: there is nothing to put into a jar. -->
+            <!-- This module has only tests, so it needs no jar. -->
             <id>default-jar</id>
             <phase>none</phase>
           </execution>
@@ -231,7 +231,7 @@
         </executions>
         <configuration>
           <!--
-            The export is what the launcher's manifest says to a container's own JVM. Each collection clears soft references, because the JDK
+            The export is the same as in the launcher's manifest. Each collection clears soft references, because the JDK
             keeps one to the class it linked last, and LeakCheck would take that for a leak.
           -->
           <argLine>@{argLine} ${test.flags} --add-exports java.base/jdk.internal.misc=ALL-UNNAMED -XX:SoftRefLRUPolicyMSPerMB=0</argLine>
@@ -240,7 +240,7 @@
             <CONSORT_OPTS>${test.tuning}</CONSORT_OPTS>
           </environmentVariables>
           <systemPropertyVariables>
-            <!-- For the project from outside: which Maven builds it, and where that finds what this build has found. -->
+            <!-- For the external project: the Maven that builds it, and the repository that this build uses. -->
             <consort.maven.home>${maven.home}</consort.maven.home>
             <consort.maven.repository>${settings.localRepository}</consort.maven.repository>
             <consort.osgi>${project.basedir}/../../distribution/container/osgi/${consort.target}/consort-osgi</consort.osgi>

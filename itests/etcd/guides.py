@@ -1,4 +1,4 @@
-"""What the tests of the guides share: a guide's commands, clients that write, and faults of the store."""
+"""Shared code for the tests of the guides: a guide's commands, clients that write, and faults of the store."""
 import itertools
 import os
 import re

@@ -13,10 +13,10 @@
   <description>Deterministic simulation tests with fault injection</description>
 
   <properties>
-    <!-- Nobody builds upon it. -->
+    <!-- No other module depends on it. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- What is run here are classes of other modules, whose own tests show what they cover. -->
+    <!-- These tests run classes of other modules, which measure their own coverage. -->
     <jacoco.skip>true</jacoco.skip>
     <!-- In both tiers, one JVM uses all cores, and runs long enough for the optimizing compiler. -->
     <forkCount>1</forkCount>
@@ -70,7 +70,7 @@
       <groupId>org.consort</groupId>
       <artifactId>consort-services</artifactId>
     </dependency>
-    <!-- The compiler reads annotations of classes that tests make themselves. -->
+    <!-- The compiler reads the annotations of classes that the tests instantiate. -->
     <dependency>
       <groupId>org.osgi</groupId>
       <artifactId>org.osgi.service.component.annotations</artifactId>

@@ -46,7 +46,7 @@
       <artifactId>jazzer</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Of the template. -->
+    <!-- Needed by the template. -->
     <dependency>
       <groupId>org.osgi</groupId>
       <artifactId>org.osgi.service.component.annotations</artifactId>
@@ -61,7 +61,7 @@
         <artifactId>bnd-maven-plugin</artifactId>
       </plugin>
       <plugin>
-        <!-- The template's model is a test of the contract for models, and has to pass every check that our own code has to. -->
+        <!-- The template's model tests the contract suite for models, and must pass the same checks as our own code. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
         <version>3.6.1</version>

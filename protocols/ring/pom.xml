@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-ring</artifactId>
   <name>Consort :: Ring</name>
-  <description>The pipelined numbered ring broadcast</description>
+  <description>Total-order broadcast on a pipelined ring</description>
 
   <dependencies>
     <dependency>

@@ -30,14 +30,14 @@
   </dependencies>
 
   <build>
-    <!-- The template's protocol is the test of this part: all of the contract, and every check that our own code has to pass. -->
+    <!-- The template's protocol tests this module. It must pass the whole contract, and the same checks as our own code. -->
     <testSourceDirectory>${project.basedir}/../../docs/templates/protocol/src</testSourceDirectory>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Its transcripts lie there. -->
+          <!-- The template's transcripts are there. -->
           <workingDirectory>${project.basedir}/../../docs/templates/protocol</workingDirectory>
         </configuration>
       </plugin>

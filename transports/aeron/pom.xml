@@ -82,7 +82,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Agrona reaches into the JDK's own memory access. -->
+        <!-- Agrona uses the JDK's internal memory access. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>

@@ -29,7 +29,7 @@
       <groupId>org.apache.felix</groupId>
       <artifactId>org.apache.felix.framework</artifactId>
       <exclusions>
-        <!-- Annotations that nothing needs when it runs. -->
+        <!-- Annotations that are not needed at run time. -->
         <exclusion>
           <groupId>*</groupId>
           <artifactId>*</artifactId>
@@ -48,7 +48,7 @@
       <groupId>org.osgi</groupId>
       <artifactId>org.osgi.service.log</artifactId>
       <exclusions>
-        <!-- Annotations that nothing needs when it runs. -->
+        <!-- Annotations that are not needed at run time. -->
         <exclusion>
           <groupId>*</groupId>
           <artifactId>*</artifactId>
@@ -61,7 +61,7 @@
       <artifactId>org.osgi.service.component</artifactId>
       <scope>runtime</scope>
       <exclusions>
-        <!-- Annotations that nothing needs when it runs. -->
+        <!-- Annotations that are not needed at run time. -->
         <exclusion>
           <groupId>*</groupId>
           <artifactId>*</artifactId>
@@ -73,7 +73,7 @@
       <artifactId>org.osgi.util.promise</artifactId>
       <scope>runtime</scope>
       <exclusions>
-        <!-- Annotations that nothing needs when it runs. -->
+        <!-- Annotations that are not needed at run time. -->
         <exclusion>
           <groupId>*</groupId>
           <artifactId>*</artifactId>
@@ -85,7 +85,7 @@
       <artifactId>org.osgi.util.function</artifactId>
       <scope>runtime</scope>
       <exclusions>
-        <!-- Annotations that nothing needs when it runs. -->
+        <!-- Annotations that are not needed at run time. -->
         <exclusion>
           <groupId>*</groupId>
           <artifactId>*</artifactId>

@@ -47,7 +47,7 @@
       <artifactId>consort-etcd</artifactId>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
-    <!-- What a bare framework lacks. -->
+    <!-- Bundles that a bare framework lacks. -->
     <dependency>
       <groupId>org.apache.felix</groupId>
       <artifactId>org.apache.felix.scr</artifactId>

@@ -144,7 +144,7 @@ async function load() {
   return { groups, why };
 }
 
-// The groups of this node, each with its state if that is not as it should be.
+// The groups of this node, each with its state if that is abnormal.
 function choice(groups, chosen) {
   const links = groups.map(({ name, state, why }) => {
     const trouble = state === "ACTIVE" ? (why ? "warning" : "") : state.toLowerCase();

@@ -10,7 +10,7 @@ const LAYERS = [
   ["security", "Security", "protects the links"],
 ];
 const PAUSES_MILLIS = 15_000;
-// The levels of security, from the weakest, and what a change to them from a stronger one gives away.
+// The levels of security, from the weakest, and the protection that a downgrade to each one loses.
 const LEVELS = ["none", "authenticated", "encrypted"];
 const LOST = [
   "Anyone who can reach a member's port will be able to read and change all messages, and join the group.",

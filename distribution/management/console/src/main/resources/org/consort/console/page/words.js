@@ -93,7 +93,7 @@ export function headline(group) {
 
 const isLinked = (member) => member.linkTo && member.linkFrom;
 
-// What a member is in the group, in a word.
+// A member's role, in one word.
 export const condition = (member) => (member.suspected ? "suspected" : member.role);
 
 // "bad" if the group cannot make progress at this node, "doubt" if something needs attention, and "" if all is well.
