@@ -1,6 +1,6 @@
 // The page of one group. Its state is in the URL after '#', so that a link to it can be shared.
 
-import { byId, h, say } from "./dom.js";
+import { byId, h, setText } from "./dom.js";
 import { Feed, problem } from "./feed.js";
 import { Figure } from "./figure.js";
 import { Table, consoleOf, linkTo } from "./members.js";
@@ -14,7 +14,7 @@ const LINKS = 5;
 const GROUPS_MILLIS = 5000;
 const asked = () => new URLSearchParams(location.hash.slice(1));
 
-function ask(name, value) {
+function setParameter(name, value) {
   const now = asked();
   if (value) {
     now.set(name, value);
@@ -31,7 +31,7 @@ class Page {
   table = new Table(byId("table"));
   stack = new Stack(byId("stack"));
   history = new History(byId("history"));
-  log = new Log(byId("log"), (text) => ask("find", text));
+  log = new Log(byId("log"), (text) => setParameter("find", text));
   throughput = new Plot(byId("throughput"), {
     title: "Throughput",
     about: "Entries that this member delivered, per second",
@@ -61,8 +61,8 @@ class Page {
     this.events = before ? events : [...this.events, ...events];
     this.group = { ...group, rate: rates.entries };
     document.title = `${group.name}: ${headline(group)}`;
-    say(byId("headline"), headline(group));
-    say(byId("story"), story(group, this.events, rates.time));
+    setText(byId("headline"), headline(group));
+    setText(byId("story"), story(group, this.events, rates.time));
     document.body.dataset.alarm = alarm(group);
     this.figure.show(this.group, events);
     this.stack.show(this.group, this.events);
@@ -70,7 +70,7 @@ class Page {
     this.throughput.show(this.samples, this.events);
     this.latency.show(this.samples, this.events);
     this.table.show(group);
-    say(byId("foot"), `As seen by ${group.self}. View ${group.view?.number ?? 0} began at entry ${count(group.view?.index ?? 0)}; epoch ${group.epoch}.`);
+    setText(byId("foot"), `As seen by ${group.self}. View ${group.view?.number ?? 0} began at entry ${count(group.view?.index ?? 0)}; epoch ${group.epoch}.`);
   }
 
   trouble(text) {
@@ -82,7 +82,7 @@ class Page {
     }
     byId("trouble").hidden = !text;
     document.body.classList.toggle("stale", Boolean(text));
-    say(byId("line"), text ? "not connected" : "connected");
+    setText(byId("line"), text ? "not connected" : "connected");
     if (text) {
       document.title = `${this.feed.group}: not connected`;
     }
@@ -96,7 +96,7 @@ class Page {
         each.tabIndex = each === tab ? 0 : -1;
         byId(each.getAttribute("aria-controls")).hidden = each !== tab;
       }
-      ask("show", tab.id === "tab-log" ? "log" : "");
+      setParameter("show", tab.id === "tab-log" ? "log" : "");
       if (tab.id === "tab-log") {
         this.log.load();
       }
@@ -162,7 +162,7 @@ async function begin() {
   const { groups, why } = await load();
   if (groups.length === 0) {
     byId("trouble").hidden = false;
-    say(byId("trouble"), why || "This node is not in any group. ‘consort status’ shows why. Groups are configured in etc/org.consort.group-NAME.cfg.");
+    setText(byId("trouble"), why || "This node is not in any group. ‘consort status’ shows why. Groups are configured in etc/org.consort.group-NAME.cfg.");
     setTimeout(begin, 2000);
     return;
   }

@@ -23,7 +23,7 @@ export const s = (tag, attributes = {}, ...children) => fill(document.createElem
 export const byId = (id) => document.getElementById(id);
 
 // Sets a text only if it has changed, so that screen readers announce only changes.
-export function say(element, text) {
+export function setText(element, text) {
   if (element.textContent !== text) {
     element.textContent = text;
   }

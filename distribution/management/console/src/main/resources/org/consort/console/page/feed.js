@@ -9,11 +9,11 @@ export class Feed {
   #source;
   #heard = Date.now();
 
-  // onPulse receives a sample each second. onTrouble receives a problem with its remedy, or "" when it is resolved.
-  constructor(group, onPulse, onTrouble) {
+  // onPulse receives a sample each second. onProblem receives a problem with its remedy, or "" when it is resolved.
+  constructor(group, onPulse, onProblem) {
     this.group = group;
     this.onPulse = onPulse;
-    this.onTrouble = onTrouble;
+    this.onProblem = onProblem;
     this.#open();
     setInterval(() => this.#look(), 1000);
   }
@@ -22,7 +22,7 @@ export class Feed {
     this.#source = new EventSource(`/v1/groups/${encodeURIComponent(this.group)}/pulse`);
     this.#source.onmessage = (message) => {
       this.#heard = Date.now();
-      this.onTrouble("");
+      this.onProblem("");
       this.onPulse(JSON.parse(message.data));
     };
     this.#source.onerror = () => this.#lost();
@@ -35,14 +35,14 @@ export class Feed {
     // The browser gives up if the response is not a stream. In that case, the response has the reason.
     const why = await problem(() => fetch(`/v1/groups/${encodeURIComponent(this.group)}`));
     this.#heard = Date.now();
-    this.onTrouble(why || "The connection to this node was closed. Reconnecting.");
+    this.onProblem(why || "The connection to this node was closed. Reconnecting.");
     setTimeout(() => this.#open(), RETRY_MILLIS);
   }
 
   #look() {
     if (Date.now() - this.#heard > TIMEOUT_MILLIS) {
       // The text stays the same, because screen readers announce each change.
-      this.onTrouble(
+      this.onProblem(
         `This node has not responded since ${clock(this.#heard)}, so this page is out of date. If its process has exited, restart it or open the console of another member.`,
       );
     }

@@ -1,6 +1,6 @@
 // Draws the group: a ring as a circle, a quorum as a leader with its followers.
 
-import { h, s, say } from "./dom.js";
+import { h, s, setText } from "./dom.js";
 import { bytes, condition, count, reason, shortNames } from "./words.js";
 
 const GHOST_MILLIS = 60_000;
@@ -131,7 +131,7 @@ class Node {
     const late = member.behind > Math.max(100, rate / 2);
     const busy = late ? `${count(member.behind)} behind` : member.inFlightBytes > 0 ? `${bytes(member.inFlightBytes)} in flight` : "";
     this.#place(`${member.role}${member.suspected ? " suspected" : ""}${late ? " late" : ""}`, at(place.x, place.y), place.node);
-    say(this.title, this.fullName);
+    setText(this.title, this.fullName);
     if (place.outside) {
       this.#outside(narrow ? name : [name, words, late ? busy : ""].filter(Boolean).join(", "), place);
     } else {
@@ -174,7 +174,7 @@ class Node {
     this.#place("gone", `translate(${22 + row * 50}px, 32px) scale(0.8)`, NODE);
     this.#inside(name);
     this.#label({ died: "died", silent: "silent", ejected: "ejected" }[why] ?? "left", "", { side: 0, up: false });
-    say(this.title, `${this.fullName} left${why === "left" ? " gracefully" : `: ${reason(why)}`}`);
+    setText(this.title, `${this.fullName} left${why === "left" ? " gracefully" : `: ${reason(why)}`}`);
   }
 }
 

@@ -1,6 +1,6 @@
 // The table of members, with links to their consoles.
 
-import { byId, h, say } from "./dom.js";
+import { byId, h, setText } from "./dom.js";
 import { bytes, condition, count, micros } from "./words.js";
 
 const LOOPBACK = /^(localhost|127\..*|\[::1\])$/;
@@ -30,7 +30,7 @@ export class Table {
 
   show(group) {
     const { members } = group;
-    say(byId("members-title"), members.length > 0 ? "Members" : "Members: none known yet");
+    setText(byId("members-title"), members.length > 0 ? "Members" : "Members: none known yet");
     this.table.hidden = byId("figure").hidden = members.length === 0;
     const rows = members.map((member) => this.#row(member, member.self ? undefined : consoleOf(member, group)));
     const body = this.table.tBodies[0];
@@ -45,7 +45,7 @@ export class Table {
     const shown = [...this.table.tBodies[0].rows].find((each) => each.cells[0].isEqualNode(name));
     const row = shown ?? h("tr", { "data-member": member.name }, name, h("td"), ...["", "", ""].map(() => h("td", { class: "number" })));
     const figure = (value, write) => (value === undefined ? "–" : write(value));
-    [condition(member), figure(member.roundTripMicros, micros), figure(member.inFlightBytes, bytes), figure(member.behind, count)].forEach((text, i) => say(row.cells[i + 1], text));
+    [condition(member), figure(member.roundTripMicros, micros), figure(member.inFlightBytes, bytes), figure(member.behind, count)].forEach((text, i) => setText(row.cells[i + 1], text));
     row.cells[1].className = condition(member);
     return row;
   }

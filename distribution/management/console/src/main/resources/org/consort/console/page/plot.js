@@ -1,6 +1,6 @@
 // A plot of one quantity over the last two minutes, with the events of that time.
 
-import { h, s, say } from "./dom.js";
+import { h, s, setText } from "./dom.js";
 
 const HEIGHT = 96;
 const SPAN_MILLIS = 120_000;
@@ -39,7 +39,7 @@ export class Plot {
   show(samples, events) {
     this.#points = samples.map((sample) => ({ time: sample.time, value: this.read(sample), most: this.upper?.(sample) })).filter((point) => point.value !== undefined);
     this.#marks = events.filter((event) => event.type === "stack" || event.type === "view");
-    say(this.more, this.note(samples.at(-1)));
+    setText(this.more, this.note(samples.at(-1)));
     this.#draw();
   }
 
@@ -56,7 +56,7 @@ export class Plot {
     const part = (value) => (this.floor ? Math.log(Math.max(1, value / this.floor)) / Math.log(most / this.floor) : value / most);
     const y = (value) => HEIGHT - 1 - (HEIGHT - 8) * part(value);
     const shown = this.#points.filter((point) => now - point.time < SPAN_MILLIS);
-    const runs = together(shown);
+    const runs = contiguousRuns(shown);
     const path = (points, of) => points.map((point, i) => `${i ? "L" : "M"}${x(point.time).toFixed(1)} ${y(of(point)).toFixed(1)}`).join("");
     const under = (run) => (this.upper ? path([...run].reverse(), (point) => point.most ?? point.value).replace("M", "L") : `L${x(run.at(-1).time)} ${HEIGHT}L${x(run[0].time)} ${HEIGHT}`);
     const curves = runs.map((run) => path(run, (point) => point.value));
@@ -64,7 +64,7 @@ export class Plot {
     this.line.setAttribute("d", curves.join(""));
     this.area.setAttribute("d", runs.map((run, i) => `${curves[i]}${under(run)}Z`).join(""));
     this.events.replaceChildren(...this.#marks.filter((mark) => now - mark.time < SPAN_MILLIS).map((mark) => s("line", { class: mark.type, x1: x(mark.time), x2: x(mark.time), y1: 0, y2: HEIGHT })));
-    say(this.top, this.write(most));
+    setText(this.top, this.write(most));
     this.#read(shown, now, x);
   }
 
@@ -76,13 +76,13 @@ export class Plot {
       this.cursor.setAttribute("x1", x(nearest.time));
       this.cursor.setAttribute("x2", x(nearest.time));
     }
-    say(this.value, nearest ? this.write(nearest.value, nearest.most) : "–");
-    say(this.when, this.#at === undefined || !nearest ? "" : `${Math.round((now - nearest.time) / 1000)} s ago`);
+    setText(this.value, nearest ? this.write(nearest.value, nearest.most) : "–");
+    setText(this.when, this.#at === undefined || !nearest ? "" : `${Math.round((now - nearest.time) / 1000)} s ago`);
   }
 }
 
 // The curve has gaps where there are no samples.
-function together(points) {
+function contiguousRuns(points) {
   const runs = [];
   for (const point of points) {
     const run = runs.at(-1);

@@ -1,6 +1,6 @@
 // The history of the group, and the messages delivered last.
 
-import { h, say } from "./dom.js";
+import { h, setText } from "./dom.js";
 import { bytes, clock, event as words, list, since } from "./words.js";
 
 const kind = (event) => {
@@ -44,7 +44,7 @@ export class Log {
   // Loads a page of the last messages. This happens only when the user asks for it; they are never streamed.
   async load() {
     this.button.disabled = true;
-    say(this.status, "Listening…");
+    setText(this.status, "Listening…");
     try {
       const answer = await fetch(`/v1/groups/${encodeURIComponent(this.group)}/deliveries?limit=200`);
       const told = await answer.json();
@@ -62,7 +62,7 @@ export class Log {
     this.rows.replaceChildren(...found.map((each) =>
       h("tr", {}, h("td", { class: "place" }, place(each)), h("td", {}, each.sender), h("td", { class: "number" }, bytes(each.size)), h("td", { class: "text" }, each.text ?? `${each.base64} (base64)`))));
     const all = this.#page.length;
-    say(this.status, trouble || (all === 0 ? "No messages yet. This node records messages for the next 30 seconds: send one, then refresh." : wanted ? `${found.length} of ${all}` : `The last ${all}, newest first.`));
+    setText(this.status, trouble || (all === 0 ? "No messages yet. This node records messages for the next 30 seconds: send one, then refresh." : wanted ? `${found.length} of ${all}` : `The last ${all}, newest first.`));
   }
 }
 

@@ -1,6 +1,6 @@
 // Shows the stack of the group in layers, and changes it.
 
-import { byId, h, say } from "./dom.js";
+import { byId, h, setText } from "./dom.js";
 import { problem } from "./feed.js";
 import { count, micros, plural, sentence, since, stack as words } from "./words.js";
 
@@ -68,7 +68,7 @@ export class Stack {
     const pauses = this.#group.members.filter((member) => member.pauses > 0).map((member) => member.lastPauseMicros);
     const [least, most] = [micros(Math.min(...pauses)), micros(Math.max(...pauses))];
     const told = this.#last && pauses.length > 0 ? `Switched ${since(this.#last.time)} ago; deliveries paused for ${least === most ? most : `${least} to ${most}`}.` : "The group keeps running during a switch.";
-    say(this.hint, this.#group.state !== "ACTIVE" ? "Only an active group can switch." : this.button.disabled ? told : "");
+    setText(this.hint, this.#group.state !== "ACTIVE" ? "Only an active group can switch." : this.button.disabled ? told : "");
   }
 
   #layer(name, title, about) {
@@ -93,7 +93,7 @@ export class Stack {
     const wanted = this.#wanted();
     const same = LAYERS.every(([name]) => wanted[name] === this.#group.stack[name]);
     this.button.disabled = same || this.#group.state !== "ACTIVE";
-    say(this.button, same ? "Switch…" : `Switch to ${this.#name(wanted)}…`);
+    setText(this.button, same ? "Switch…" : `Switch to ${this.#name(wanted)}…`);
     this.#remember();
   }
 
