@@ -1,5 +1,6 @@
 package org.consort.host.epochs;
 
+import org.consort.host.modules.ResolvedStack;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,7 @@
 package org.consort.host.epochs;
 
+import org.consort.host.modules.ResolvedStack;
+import org.consort.host.network.FrameOrigin;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -19,7 +19,7 @@ import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.discovery.GroupSearch;
 import org.consort.host.discovery.Seeds.Seed;
 import org.consort.host.discovery.Seeds.Status;
-import org.consort.host.epochs.EarlyFrames;
+import org.consort.host.network.EarlyFrames;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.log.LocalSnapshot;
 import org.consort.host.membership.CrashReports;

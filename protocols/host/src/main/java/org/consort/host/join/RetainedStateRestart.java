@@ -14,7 +14,7 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.discovery.GroupSearch;
-import org.consort.host.epochs.ResolvedStack;
+import org.consort.host.modules.ResolvedStack;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.membership.Membership;
 import org.consort.host.models.MemberModels;

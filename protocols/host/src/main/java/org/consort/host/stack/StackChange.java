@@ -18,7 +18,7 @@ import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.context.MembershipListener;
 import org.consort.host.epochs.Epochs;
-import org.consort.host.epochs.ResolvedStack;
+import org.consort.host.modules.ResolvedStack;
 import org.consort.host.epochs.StackVote;
 import org.consort.host.membership.Membership;
 import org.consort.host.metrics.GroupCounters.Count;

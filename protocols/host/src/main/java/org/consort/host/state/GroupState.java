@@ -17,7 +17,7 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.epochs.Epochs;
-import org.consort.host.epochs.ResolvedStack;
+import org.consort.host.modules.ResolvedStack;
 import org.consort.host.epochs.StackValidator;
 import org.consort.host.epochs.StackVote;
 import org.consort.host.log.GroupSnapshot;

@@ -1,5 +1,7 @@
 package org.consort.host.epochs;
 
+import org.consort.host.modules.ResolvedStack;
+import org.consort.host.network.FrameOrigin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;

@@ -1,4 +1,4 @@
-package org.consort.host.epochs;
+package org.consort.host.network;
 
 import java.util.ArrayList;
 import java.util.List;

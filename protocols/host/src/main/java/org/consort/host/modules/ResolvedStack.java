@@ -1,7 +1,6 @@
-package org.consort.host.epochs;
+package org.consort.host.modules;
 
 import org.consort.ProtocolStack;
-import org.consort.host.modules.ProtocolStandIn;
 import org.consort.host.network.NetworkPath;
 import org.consort.spi.Settings;
 import org.consort.spi.protocol.ProtocolFactory;

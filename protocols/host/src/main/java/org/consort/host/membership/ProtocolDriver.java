@@ -1,5 +1,8 @@
-package org.consort.host.epochs;
+package org.consort.host.membership;
 
+import org.consort.host.epochs.Epochs;
+import org.consort.host.network.EarlyFrames;
+import org.consort.host.network.FrameOrigin;
 import java.util.List;
 import java.util.Optional;
 import org.consort.Delivery;

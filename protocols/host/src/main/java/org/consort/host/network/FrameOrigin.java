@@ -1,7 +1,6 @@
-package org.consort.host.epochs;
+package org.consort.host.network;
 
 import org.consort.MemberId;
-import org.consort.host.network.NetworkPath;
 
 /**
  * Where a protocol frame comes from, and which epoch it belongs to.
