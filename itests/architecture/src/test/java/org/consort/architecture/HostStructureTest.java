@@ -1,5 +1,8 @@
 package org.consort.architecture;
 
+import static java.util.Map.entry;
+import java.util.TreeMap;
+import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -54,6 +57,18 @@ class HostStructureTest {
             .map(HOST::concat)
             .toList();
 
+    /** Which of the membership packages use which: 22 of their 36 pairs. Only {@code member}, which assembles the parts, uses all. */
+    private static final Map<String, Set<String>> MEMBERSHIP = Map.ofEntries(
+            entry("peers", Set.of()),
+            entry("epochs", Set.of()),
+            entry("discovery", Set.of("peers")),
+            entry("state", Set.of("peers", "epochs")),
+            entry("membership", Set.of("peers", "epochs", "state")),
+            entry("merge", Set.of("state", "membership")),
+            entry("recovery", Set.of("state", "membership")),
+            entry("join", Set.of("state", "membership", "discovery", "recovery")),
+            entry("member", Set.of("peers", "epochs", "discovery", "state", "membership", "merge", "recovery", "join")));
+
     private final JavaClasses host = Repository.modules(module -> module.path().equals(Module.HOST))
             .get(0)
             .classes();
@@ -61,6 +76,21 @@ class HostStructureTest {
     @Test
     void a_package_uses_only_packages_below_it() {
         assertEquals(Set.of(), Dependencies.upwards(host, LAYERS));
+    }
+
+    @Test
+    void the_membership_packages_have_only_the_listed_dependencies() {
+        Map<String, Set<String>> found = new TreeMap<>();
+        Dependencies.uses(host).forEach((user, used) -> used.stream()
+                .map(HostStructureTest::subpackage)
+                .filter(other -> MEMBERSHIP.containsKey(other) && !other.equals(subpackage(user)))
+                .forEach(found.computeIfAbsent(subpackage(user), name -> new TreeSet<>())::add));
+
+        MEMBERSHIP.forEach((name, allowed) -> assertEquals(allowed, found.get(name), name));
+    }
+
+    private static String subpackage(String type) {
+        return type.substring(HOST.length() + 1).replaceFirst("\\..*", "");
     }
 
     @Test

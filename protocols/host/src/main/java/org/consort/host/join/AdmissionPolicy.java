@@ -1,5 +1,7 @@
 package org.consort.host.join;
 
+import org.consort.host.membership.PeerSummary;
+import org.consort.host.membership.PeerLinks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -9,9 +11,7 @@ import org.consort.View;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MembershipListener;
 import org.consort.host.context.RejoinBackoff;
-import org.consort.host.epochs.Epochs;
-import org.consort.host.peers.Peer;
-import org.consort.host.peers.Peers;
+
 import org.consort.host.policy.RecoveryPolicy;
 import org.consort.host.state.GroupState;
 import org.consort.host.wire.JoinRequest;
@@ -27,15 +27,15 @@ public final class AdmissionPolicy implements MembershipListener {
 
     private final MemberContext context;
     private final GroupState state;
-    private final Peers peers;
-    private final Epochs epochs;
+    private final PeerLinks peers;
+    
     private final RejoinBackoff backoff;
 
-    public AdmissionPolicy(MemberContext context, GroupState state, Peers peers, Epochs epochs) {
+    public AdmissionPolicy(MemberContext context, GroupState state, PeerLinks peers) {
         this.context = context;
         this.state = state;
         this.peers = peers;
-        this.epochs = epochs;
+        
         this.backoff = context.settings().rejoinBackoff();
     }
 
@@ -70,7 +70,7 @@ public final class AdmissionPolicy implements MembershipListener {
             return Optional.of(
                     "the group can't continue now: " + context.status().stateDetail());
         }
-        if (epochs.isEnding()) {
+        if (state.isEpochEnding()) {
             // Between the entry that decided the change and the next epoch, the current state belongs to neither epoch.
             return Optional.of("the group's stack is changing");
         }
@@ -110,9 +110,9 @@ public final class AdmissionPolicy implements MembershipListener {
         if (holder.id().equals(context.self())) {
             return true;
         }
-        Peer peer = peers.find(holder.id());
+        
         boolean sameAddress = holder.addresses().equals(request.joiner().addresses());
-        return peer != null && peer.isAlive() && !sameAddress;
+        return peers.find(holder.id()).filter(PeerSummary::isAlive).isPresent() && !sameAddress;
     }
 
     /** Why the protocol can't run with the joiner in the view; empty if it can. */

@@ -1,5 +1,6 @@
 package org.consort.host.join;
 
+import org.consort.host.membership.PeerLinks;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -28,9 +29,6 @@ import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.models.MemberModels;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.network.TransportAddress;
-import org.consort.host.peers.FrameSender;
-import org.consort.host.peers.Peer;
-import org.consort.host.peers.Peers;
 import org.consort.host.policy.RecoveryPolicy;
 import org.consort.host.policy.RecoveryPolicy.Action;
 import org.consort.host.policy.RecoveryPolicy.Decision;
@@ -73,8 +71,7 @@ public final class Joiner {
     private final GroupState state;
     private final Membership membership;
     private final MemberModels models;
-    private final Peers peers;
-    private final FrameSender sender;
+    private final PeerLinks peers;
     private final GroupSearch search;
     private final GroupRecovery recovery;
     private final CrashReports crashReports;
@@ -90,8 +87,7 @@ public final class Joiner {
             GroupState state,
             Membership membership,
             MemberModels models,
-            Peers peers,
-            FrameSender sender,
+            PeerLinks peers,
             GroupSearch search,
             GroupRecovery recovery,
             CrashReports crashReports,
@@ -101,7 +97,6 @@ public final class Joiner {
         this.membership = membership;
         this.models = models;
         this.peers = peers;
-        this.sender = sender;
         this.search = search;
         this.recovery = recovery;
         this.crashReports = crashReports;
@@ -144,13 +139,13 @@ public final class Joiner {
         endRound(nowNanos);
     }
 
-    /** A heartbeat has arrived. */
-    public void heard(Peer from, Heartbeat heartbeat, long nowNanos) {
-        receiverFrom(from.id).ifPresent(coming -> coming.heard(nowNanos));
-        if (heartbeat.copy().isMember() && !from.address().isEmpty()) {
-            search.contacted(from.id);
+    /** A heartbeat has arrived from a node at this address, which is empty if it is unknown. */
+    public void heard(MemberId from, NetworkPath path, String address, Heartbeat heartbeat, long nowNanos) {
+        receiverFrom(from).ifPresent(coming -> coming.heard(nowNanos));
+        if (heartbeat.copy().isMember() && !address.isEmpty()) {
+            search.contacted(from);
             // Members contact the group's seeds. So this node can find a group that contains none of its own seeds.
-            search.learn(from.path().address(from.address()).seenFrom(state.mainPath().transport));
+            search.learn(path.address(address).seenFrom(state.mainPath().transport));
         }
     }
 
@@ -171,7 +166,7 @@ public final class Joiner {
                 List.copyOf(state.retained().mayHaveState()),
                 seed.round,
                 state.retained().position());
-        sender.send(to, FrameKind.JOIN_REQUEST, request.write(new ByteWriter()), nowNanos);
+        peers.send(to, FrameKind.JOIN_REQUEST, request.write(new ByteWriter()), nowNanos);
     }
 
     // ---- 2. answer
@@ -221,7 +216,7 @@ public final class Joiner {
             backup.refuseToJoin(by);
         } else if (!recovery.yieldToRunningGroup()) {
             state.missing().learn(response.others());
-            receiver = new StateReceiver(context, state, models, peers, sender, this, by);
+            receiver = new StateReceiver(context, state, models, peers, this, by);
             context.explain(by + " is admitting this node; waiting for the group's state");
         }
     }
@@ -252,9 +247,9 @@ public final class Joiner {
     public void catchUp(MemberId from, long nowNanos) {
         ByteWriter body = new ByteWriter();
         ViewCodec.write(body, context.introduction());
-        if (sender.send(from, FrameKind.CATCH_UP, body, nowNanos)) {
+        if (peers.send(from, FrameKind.CATCH_UP, body, nowNanos)) {
             recovery.beginCatchUp();
-            receiver = new StateReceiver(context, state, models, peers, sender, this, from);
+            receiver = new StateReceiver(context, state, models, peers, this, from);
             context.explain("this node's log is too old to recover the group; waiting for the state of " + from);
         }
     }

@@ -1,5 +1,7 @@
 package org.consort.host.join;
 
+import org.consort.host.membership.PeerSummary;
+import org.consort.host.membership.PeerLinks;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -10,8 +12,6 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MembershipListener;
-import org.consort.host.peers.Peer;
-import org.consort.host.peers.Peers;
 import org.consort.host.state.GroupState;
 import org.consort.host.transfer.RecentLog;
 import org.consort.host.wire.CrashReport;
@@ -60,7 +60,7 @@ public final class LogRetention implements MembershipListener {
 
     private final MemberContext context;
     private final GroupState state;
-    private final Peers peers;
+    private final PeerLinks peers;
     private final RecentLog log;
     private final BurstDetector bursts;
     private final Map<String, Replica> replicas = new HashMap<>();
@@ -72,7 +72,7 @@ public final class LogRetention implements MembershipListener {
     private long joinedIndex;
     private long epochIndex;
 
-    public LogRetention(MemberContext context, GroupState state, Peers peers) {
+    public LogRetention(MemberContext context, GroupState state, PeerLinks peers) {
         this.context = context;
         this.state = state;
         this.peers = peers;
@@ -149,8 +149,7 @@ public final class LogRetention implements MembershipListener {
     private void removed(MemberId id, View view) {
         Replica replica = replicas.get(id.name());
         if (replica != null) {
-            Peer peer = peers.find(id);
-            CrashReport report = peer == null ? null : peer.crashReport();
+            CrashReport report = peers.find(id).flatMap(PeerSummary::crashReport).orElse(null);
             replica.removedIndex = view.index();
             replica.removedNanos = context.now();
             replica.retains = report != null && report.isRetained();

@@ -1,5 +1,6 @@
 package org.consort.host.join;
 
+import org.consort.host.membership.PeerLinks;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,9 +16,6 @@ import org.consort.host.context.MembershipListener;
 import org.consort.host.membership.CrashReports;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.network.NetworkPath;
-import org.consort.host.peers.FrameSender;
-import org.consort.host.peers.Peer;
-import org.consort.host.peers.Peers;
 import org.consort.host.recovery.GroupRecovery;
 import org.consort.host.recovery.RemainingCopies;
 import org.consort.host.state.GroupState;
@@ -52,8 +50,7 @@ public final class Sponsor implements MembershipListener {
 
     private final MemberContext context;
     private final GroupState state;
-    private final Peers peers;
-    private final FrameSender sender;
+    private final PeerLinks peers;
     private final LogRetention retention;
     private final AdmissionPolicy admission;
     private final Joiner joiner;
@@ -75,8 +72,7 @@ public final class Sponsor implements MembershipListener {
     public Sponsor(
             MemberContext context,
             GroupState state,
-            Peers peers,
-            FrameSender sender,
+            PeerLinks peers,
             LogRetention retention,
             AdmissionPolicy admission,
             Joiner joiner,
@@ -86,7 +82,6 @@ public final class Sponsor implements MembershipListener {
         this.context = context;
         this.state = state;
         this.peers = peers;
-        this.sender = sender;
         this.retention = retention;
         this.admission = admission;
         this.joiner = joiner;
@@ -113,7 +108,7 @@ public final class Sponsor implements MembershipListener {
         peers.lease(from, path, request.address(), nowNanos + leaseNanos);
         remainingCopies.asked(request, nowNanos);
         JoinResponse response = isElsewhere(request, path) ? elsewhere() : response(request, nowNanos);
-        boolean sent = sender.send(from, FrameKind.JOIN_RESPONSE, response.write(new ByteWriter()), nowNanos);
+        boolean sent = peers.send(from, FrameKind.JOIN_RESPONSE, response.write(new ByteWriter()), nowNanos);
         if (!sent && unanswered.size() < UNANSWERED_LIMIT) {
             unanswered.put(from, request);
         }
@@ -218,7 +213,7 @@ public final class Sponsor implements MembershipListener {
         StateSender outgoing = new StateSender(
                 context,
                 state,
-                sender,
+                peers,
                 this::wroteState,
                 to,
                 context.environment().random(),
@@ -300,7 +295,7 @@ public final class Sponsor implements MembershipListener {
             end(from);
         }
         if (outgoing == null || forgotten || another) {
-            sender.send(from, FrameKind.ENDED, new ByteWriter().putLong(transfer), nowNanos);
+            peers.send(from, FrameKind.ENDED, new ByteWriter().putLong(transfer), nowNanos);
             return null;
         }
         outgoing.heardNanos = nowNanos;
@@ -323,7 +318,7 @@ public final class Sponsor implements MembershipListener {
                 && state.view().member(from.name()).isEmpty()) {
             if (admission.refusedByProtocol(outgoing.joiner, state.view()).isPresent()) {
                 // The group's stack has changed since it asked. It will ask again, and get the reason.
-                sender.send(from, FrameKind.ENDED, new ByteWriter().putLong(transfer), nowNanos);
+                peers.send(from, FrameKind.ENDED, new ByteWriter().putLong(transfer), nowNanos);
                 crashReports.forget(from);
                 end(from);
                 return;
@@ -407,12 +402,11 @@ public final class Sponsor implements MembershipListener {
 
     /** At every tick. */
     public void tick(long nowNanos) {
-        unanswered.keySet().removeIf(id -> peers.find(id) == null);
+        unanswered.keySet().removeIf(id -> peers.find(id).isEmpty());
         for (StateSender outgoing : List.copyOf(transfers.values())) {
             MemberId id = outgoing.joiner.id();
-            peers.lease(id, "", nowNanos + leaseNanos);
-            Peer peer = peers.find(id);
-            boolean gone = peer == null || peer.isGone() || nowNanos - outgoing.heardNanos > leaseNanos;
+            peers.renewLease(id, nowNanos + leaseNanos);
+            boolean gone = peers.isGone(id) || nowNanos - outgoing.heardNanos > leaseNanos;
             if (gone
                     || outgoing.stream.isBroken()
                     || outgoing.admitted && !state.view().contains(id)) {

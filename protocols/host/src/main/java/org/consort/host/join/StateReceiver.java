@@ -1,5 +1,7 @@
 package org.consort.host.join;
 
+import org.consort.host.membership.PeerSummary;
+import org.consort.host.membership.PeerLinks;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -19,9 +21,6 @@ import org.consort.host.log.LocalSnapshot;
 import org.consort.host.log.StateMachineLookup;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.models.MemberModels;
-import org.consort.host.peers.FrameSender;
-import org.consort.host.peers.Peer;
-import org.consort.host.peers.Peers;
 import org.consort.host.runtime.Callbacks;
 import org.consort.host.state.GroupState;
 import org.consort.host.transfer.Chunk;
@@ -65,8 +64,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     private final MemberContext context;
     private final GroupState state;
     private final MemberModels models;
-    private final Peers peers;
-    private final FrameSender sender;
+    private final PeerLinks peers;
     private final Joiner joiner;
     private final Callbacks callbacks;
     private final long silenceLimitNanos;
@@ -92,15 +90,13 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             MemberContext context,
             GroupState state,
             MemberModels models,
-            Peers peers,
-            FrameSender sender,
+            PeerLinks peers,
             Joiner joiner,
             MemberId sponsor) {
         this.context = context;
         this.state = state;
         this.models = models;
         this.peers = peers;
-        this.sender = sender;
         this.joiner = joiner;
         this.callbacks = context.executors().callbacks();
         this.sponsor = sponsor;
@@ -171,7 +167,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
                 .putLong(credit.processed())
                 .putInt(credit.repeats())
                 .putLong(credit.repeatFrom());
-        sender.send(sponsor, FrameKind.CREDIT, body, context.now());
+        peers.send(sponsor, FrameKind.CREDIT, body, context.now());
     }
 
     private void failed(String why) {
@@ -368,15 +364,14 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             follow();
         }
         ChunkReceiver from = stream;
-        Peer peer = peers.find(sponsor);
-        boolean gone = peer == null || peer.isGone() || nowNanos - heardNanos > silenceLimitNanos;
+        boolean gone = peers.isGone(sponsor) || nowNanos - heardNanos > silenceLimitNanos;
         if (gone && !closed) {
             failed(sponsor + ", this node's sponsor, is gone or silent");
         }
         if (closed) {
             return;
         }
-        peers.lease(sponsor, "", nowNanos + silenceLimitNanos);
+        peers.renewLease(sponsor, nowNanos + silenceLimitNanos);
         if (from != null) {
             from.credit();
         } else {
@@ -429,11 +424,11 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     private void connectAndReportReady(ChunkReceiver from, long nowNanos) {
         List<String> missing = new ArrayList<>();
         for (Member member : state.findView().orElseThrow().members()) {
-            Peer peer =
+            PeerSummary peer =
                     peers.lease(member.id(), state.mainPath(), state.addressOf(member), nowNanos + silenceLimitNanos);
             if (peer.isOutboundUp()) {
                 ByteWriter body = new ByteWriter().putText(peer.path().address);
-                sender.send(member.id(), FrameKind.APPROACH, body, nowNanos);
+                peers.send(member.id(), FrameKind.APPROACH, body, nowNanos);
             }
             if (!peer.isOutboundUp() || !peer.isInboundUp()) {
                 missing.add(member.name() + (peer.isOutboundUp() ? " (no link from it)" : " (no link to it)"));
@@ -457,7 +452,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             hasSentReady = true;
 
             context.explain("caught up and connected; waiting for a view that includes this node");
-            sender.send(sponsor, FrameKind.READY, new ByteWriter().putLong(transfer), nowNanos);
+            peers.send(sponsor, FrameKind.READY, new ByteWriter().putLong(transfer), nowNanos);
         }
     }
 

@@ -1,5 +1,6 @@
 package org.consort.host.join;
 
+import org.consort.host.membership.PeerLinks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -11,7 +12,6 @@ import org.consort.host.context.HostSettings;
 import org.consort.host.context.MemberContext;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.metrics.GroupCounters.Count;
-import org.consort.host.peers.FrameSender;
 import org.consort.host.runtime.Environment.TaskExecutor;
 import org.consort.host.state.GroupState;
 import org.consort.host.transfer.Chunk;
@@ -59,7 +59,7 @@ final class StateSender {
 
     private final MemberContext context;
     private final GroupState state;
-    private final FrameSender sender;
+    private final PeerLinks peers;
     private final Consumer<String> wroteState;
     private final JoinThrottle throttle;
     private final long windowBytes;
@@ -79,7 +79,7 @@ final class StateSender {
     StateSender(
             MemberContext context,
             GroupState state,
-            FrameSender sender,
+            PeerLinks peers,
             Consumer<String> wroteState,
             Member joiner,
             long transfer,
@@ -87,7 +87,7 @@ final class StateSender {
             long nowNanos) {
         this.context = context;
         this.state = state;
-        this.sender = sender;
+        this.peers = peers;
         this.wroteState = wroteState;
         this.joiner = joiner;
         this.transfer = transfer;
@@ -121,7 +121,7 @@ final class StateSender {
             announce();
         }
         int length = chunk.bytes().remaining();
-        boolean sent = sender.chunk(joiner.id(), transfer, chunk, context.now());
+        boolean sent = peers.sendChunk(joiner.id(), transfer, chunk, context.now());
         context.counters().add(Count.TRANSFER_SENT_BYTES, sent ? length : 0);
         return sent;
     }
@@ -130,7 +130,7 @@ final class StateSender {
         announced = true;
         ByteWriter body =
                 new ByteWriter().putLong(transfer).putLong(windowBytes).putFlag(after.exists());
-        sender.send(joiner.id(), FrameKind.BEGIN, body, context.now());
+        peers.send(joiner.id(), FrameKind.BEGIN, body, context.now());
     }
 
     /** Takes a snapshot of the current state, and writes it in the background. */

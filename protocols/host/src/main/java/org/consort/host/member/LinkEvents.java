@@ -1,5 +1,7 @@
 package org.consort.host.member;
 
+import org.consort.host.membership.Heartbeats;
+import org.consort.host.discovery.PartitionProbe;
 import org.consort.MemberId;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.Phase;
@@ -31,6 +33,8 @@ final class LinkEvents {
     private final Joiner joiner;
     private final Sponsor sponsor;
     private final PartitionMerge merge;
+private final PartitionProbe probe;
+private final Heartbeats heartbeats;
     private final TransportBundleUpdate transportUpdate;
 
     LinkEvents(
@@ -40,7 +44,7 @@ final class LinkEvents {
             Epochs epochs,
             Joiner joiner,
             Sponsor sponsor,
-            PartitionMerge merge,
+            PartitionMerge merge, PartitionProbe probe, Heartbeats heartbeats,
             TransportBundleUpdate transportUpdate) {
         this.context = context;
         this.peers = peers;
@@ -49,6 +53,8 @@ final class LinkEvents {
         this.joiner = joiner;
         this.sponsor = sponsor;
         this.merge = merge;
+this.probe = probe;
+this.heartbeats = heartbeats;
         this.transportUpdate = transportUpdate;
     }
 
@@ -69,7 +75,7 @@ final class LinkEvents {
         if (context.phase() == Phase.JOINING) {
             joiner.tick(context.now());
         } else if (!known.isMember()) {
-            merge.linked(known, context.now());
+            heartbeats.approach(known, context.now());
         }
     }
 
@@ -139,7 +145,7 @@ final class LinkEvents {
         if (context.phase() == Phase.JOINING) {
             joiner.greeted(on, address, peer, context.now());
         } else {
-            merge.greeted(on, address, peer, context.now());
+            probe.greeted(on, address, peer, context.now());
         }
     }
 

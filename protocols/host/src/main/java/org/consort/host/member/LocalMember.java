@@ -1,5 +1,7 @@
 package org.consort.host.member;
 
+import org.consort.host.discovery.PartitionProbe;
+import org.consort.host.membership.PeerLinks;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -182,6 +184,7 @@ public final class LocalMember {
     private final LogRetention retention;
     private final Sponsor sponsor;
     private final PartitionMerge merge;
+private final PartitionProbe probe;
     private final DivergenceRecorder divergenceRecorder;
     private final VoterChanges voterChanges;
     private final StackChange stackChange;
@@ -256,18 +259,20 @@ public final class LocalMember {
         search = new GroupSearch(context, peers, paths, owner.seeds(), learned);
         membership = new Membership(context, state, applier, epochs, driver, peers, submissions);
         heartbeats = new Heartbeats(context, state, peers, sender, detector, storage);
-        crashReports = new CrashReports(context, state, peers, sender, epochs, search, storage);
+        crashReports = new CrashReports(context, state, peers, sender, epochs, search::seek, storage);
+PeerLinks peerLinks = new PeerLinks(peers, sender);
         TransportRedirect redirect = new TransportRedirect(context, state, this::hasSponsor);
-        recovery = new GroupRecovery(context, state, membership, models, storage, peers, sender, search, redirect);
-        remainingCopies = new RemainingCopies(context, state, peers, upcalls);
+        recovery = new GroupRecovery(context, state, membership, models, storage, peerLinks, search::learn, redirect);
+        remainingCopies = new RemainingCopies(context, state, peerLinks, upcalls);
         joiner =
-                new Joiner(context, state, membership, models, peers, sender, search, recovery, crashReports, redirect);
-        admission = new AdmissionPolicy(context, state, peers, epochs);
-        retention = new LogRetention(context, state, peers);
+                new Joiner(context, state, membership, models, peerLinks, search, recovery, crashReports, redirect);
+        admission = new AdmissionPolicy(context, state, peerLinks);
+        retention = new LogRetention(context, state, peerLinks);
         sponsor = new Sponsor(
-                context, state, peers, sender, retention, admission, joiner, recovery, crashReports, remainingCopies);
-        merge = new PartitionMerge(context, state, peers, sender, paths, heartbeats, detector, search);
-        divergenceRecorder = new DivergenceRecorder(context, state, peers, divergence);
+                context, state, peerLinks, retention, admission, joiner, recovery, crashReports, remainingCopies);
+        merge = new PartitionMerge(context, state, heartbeats::ownSide);
+probe = new PartitionProbe(context, peers, paths, search);
+        divergenceRecorder = new DivergenceRecorder(context, state, peerLinks, divergence);
 
         // Changes of the voters, of the stack and of its bundles.
         voterChanges = new VoterChanges(context, state, peers, sender);
@@ -306,7 +311,7 @@ public final class LocalMember {
                 crashReports,
                 remainingCopies,
                 modelUpdates);
-        links = new LinkEvents(context, peers, sender, epochs, joiner, sponsor, merge, transportUpdate);
+        links = new LinkEvents(context, peers, sender, epochs, joiner, sponsor, merge, probe, heartbeats, transportUpdate);
         frames = new FrameDispatcher(context, peers, driver, recovery, joiner);
         dutyCycle = new DutyCycle(context, new Cycle(), tickNanos);
 
@@ -322,7 +327,7 @@ public final class LocalMember {
     private void subscribe() {
         membership.subscribe(retention);
         membership.subscribe(
-                sponsor, statistics, admission, merge, crashReports, cleanup, driver, reads, divergenceRecorder, votes);
+                sponsor, statistics, admission, probe, crashReports, cleanup, driver, reads, divergenceRecorder, votes);
         membership.subscribe(direct, upgrade, reporter, stackChange, heartbeats, protocolUpdate);
     }
 
@@ -365,8 +370,8 @@ public final class LocalMember {
         frames.fromPeer(FrameKind.FAILURE, (from, in, now) -> statistics.onFailureReport(from, in.getText()));
         frames.fromPeer(FrameKind.VOTERS, voterChanges::heard);
         frames.fromPeer(FrameKind.FORCE, (from, in, now) -> forcedChange.heard(from, ForceFrame.read(in)));
-        frames.fromPeer(FrameKind.YIELD_ASK, (from, in, now) -> merge.onYieldRequest(from, Heartbeat.read(in), now));
-        frames.fromPeer(FrameKind.YIELD_GRANT, merge::onYieldGrant);
+        frames.fromPeer(FrameKind.YIELD_ASK, (from, in, now) -> heartbeats.onYieldRequest(from, Heartbeat.read(in), merge::onYieldRequest, now));
+        frames.fromPeer(FrameKind.YIELD_GRANT, (from, in, now) -> merge.onYieldGrant(from.id, in, now));
     }
 
     private void heartbeat(Peer from, Heartbeat heartbeat, long nowNanos) {
@@ -374,9 +379,9 @@ public final class LocalMember {
         if (context.phase() == Phase.MEMBER) {
             retention.heard(from.id, heartbeat);
             sponsor.heard(from.id, heartbeat, nowNanos);
-            merge.heard(from, heartbeat, nowNanos);
+            heartbeats.onHeartbeat(from, heartbeat, merge::onHeartbeat, nowNanos);
         } else {
-            joiner.heard(from, heartbeat, nowNanos);
+            joiner.heard(from.id, from.path(), from.address(), heartbeat, nowNanos);
         }
     }
 
@@ -698,7 +703,9 @@ public final class LocalMember {
 
         @Override
         public void afterBurst(long now) {
-            merge.checkExclusion(now);
+            if (merge.checkExclusion(now)) {
+heartbeats.approachMembers(now);
+}
             reporter.checkStall();
         }
 
@@ -741,6 +748,7 @@ public final class LocalMember {
                 backpressure.limitWrites(sponsor.writeLimit(now), storage.isLogTooLong(), now);
                 trimRecentLog(now);
                 merge.tick(now);
+probe.tick(now, !state.stalled().isEmpty());
                 votes.tick();
                 voterChanges.tick(now);
                 upgrade.tick();

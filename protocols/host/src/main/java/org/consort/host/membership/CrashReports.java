@@ -1,5 +1,6 @@
 package org.consort.host.membership;
 
+import java.util.function.Consumer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,7 +20,7 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.context.MembershipListener;
-import org.consort.host.discovery.GroupSearch;
+
 import org.consort.host.epochs.Epochs;
 import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.Peer;
@@ -59,7 +60,7 @@ public final class CrashReports implements MembershipListener {
     private final Peers peers;
     private final FrameSender sender;
     private final Epochs epochs;
-    private final GroupSearch search;
+    private final Consumer<String> onAddress;
     private final Disk disk;
     private final LastViewFile file;
     private final CrashReporter reporter;
@@ -97,20 +98,21 @@ public final class CrashReports implements MembershipListener {
     private record Update(
             Set<MemberId> leftOut, Set<MemberId> missing, LastView last, List<String> addresses, byte[] message) {}
 
-    public CrashReports(
+    /** @param onAddress receives the addresses of former members that are found on disk */
+public CrashReports(
             MemberContext context,
             GroupState state,
             Peers peers,
             FrameSender sender,
             Epochs epochs,
-            GroupSearch search,
+            Consumer<String> onAddress,
             LogStorage storage) {
         this.context = context;
         this.state = state;
         this.peers = peers;
         this.sender = sender;
         this.epochs = epochs;
-        this.search = search;
+        this.onAddress = onAddress;
         this.disk = storage.disk();
         this.file = new LastViewFile(disk);
         this.reporter = context.environment().crashReporter();
@@ -196,7 +198,7 @@ public final class CrashReports implements MembershipListener {
         List<String> others = new ArrayList<>(last.others());
         others.removeIf(name -> context.environment().isVacant(last.leftBehind().getOrDefault(name, "")));
         context.notes().wasWith(others);
-        last.addresses().forEach(search::seek);
+        last.addresses().forEach(onAddress);
     }
 
     /** True until this node knows in which view it was last. Meanwhile it does not look for the group. */

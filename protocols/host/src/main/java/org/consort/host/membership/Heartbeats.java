@@ -23,6 +23,24 @@ public final class Heartbeats implements MembershipListener {
 
     private static final int MEMBER_INTERVAL_FACTOR = 5;
 
+    /** What this member does about the state that another one has reported. */
+    public enum Reply {
+        NONE,
+        /** Sends its own state. */
+        HEARTBEAT,
+        /** Asks whether it may yield. Heartbeats can be old, so only an answer shows that the other side still exists. */
+        ASK_TO_YIELD,
+        /** Allows the other one to yield. */
+        GRANT_YIELD,
+        /** Suspects the other one, which is in its view but has continued on another line. */
+        SUSPECT
+    }
+
+    /** Chooses a reply. */
+    public interface Policy {
+        Reply decide(PeerSummary from, Heartbeat theirs, long nowNanos);
+    }
+
     private final MemberContext context;
     private final GroupState state;
     private final Peers peers;
@@ -58,10 +76,10 @@ public final class Heartbeats implements MembershipListener {
                 peer.heartbeatSent(nowNanos);
                 if (peer.hasDeparted() || peer.isSuspected()) {
                     // It may have forgotten this member and closed its link to here. Without that link it can't answer.
-                    ByteWriter address = new ByteWriter().putText(peer.path().address);
-                    sender.send(peer.id, FrameKind.APPROACH, address, nowNanos);
-                }
-                sender.send(peer.id, FrameKind.HEARTBEAT, to(peer).write(new ByteWriter()), nowNanos);
+                    approach(peer, nowNanos);
+} else {
+send(peer, nowNanos);
+}
             }
         }
     }
@@ -75,16 +93,64 @@ public final class Heartbeats implements MembershipListener {
     public void sendNow() {
         for (Peer peer : peers.members()) {
             if (peer.isOutboundUp()) {
-                sender.send(peer.id, FrameKind.HEARTBEAT, to(peer).write(new ByteWriter()), context.now());
+                send(peer, context.now());
             }
         }
     }
 
-    /** The heartbeat that this member sends to a peer. */
-    public Heartbeat to(Peer peer) {
+    /** Records the view in a member's heartbeat, and replies as the policy decides. The policy sees the previous view of the sender. */
+    public void onHeartbeat(Peer from, Heartbeat theirs, Policy policy, long nowNanos) {
+        if (context.phase() == Phase.MEMBER && theirs.copy().isMember()) {
+            reply(from, theirs, policy.decide(PeerSummary.of(from), theirs, nowNanos), nowNanos);
+        }
+    }
+
+    /** Replies to a request to yield as the policy decides. */
+    public void onYieldRequest(Peer from, Heartbeat theirs, Policy policy, long nowNanos) {
+        Reply reply = policy.decide(PeerSummary.of(from), theirs, nowNanos);
+        if (reply != Reply.NONE) {
+            reply(from, theirs, reply, nowNanos);
+        }
+    }
+
+    private void reply(Peer peer, Heartbeat theirs, Reply reply, long nowNanos) {
+        // Every reply contains the digest of that view.
+        peer.setView(theirs.line(), theirs.number());
+        switch (reply) {
+            case NONE -> {}
+            case HEARTBEAT -> send(peer, nowNanos);
+            case ASK_TO_YIELD -> sender.send(peer.id, FrameKind.YIELD_ASK, to(peer).write(new ByteWriter()), nowNanos);
+            case GRANT_YIELD -> sender.send(peer.id, FrameKind.YIELD_GRANT, to(peer).write(new ByteWriter().putLong(theirs.line())), nowNanos);
+            case SUSPECT -> detector.complain(peer.id, "it continued on another line without this member", nowNanos);
+        }
+    }
+
+    /** Sends a heartbeat to a node that may have no link to this one, with the address at which it can connect back. */
+    public void approach(Peer peer, long nowNanos) {
+        sender.send(peer.id, FrameKind.APPROACH, new ByteWriter().putText(peer.path().address), nowNanos);
+        send(peer, nowNanos);
+    }
+
+    /** The others have formed a view without this member, and may have closed their links to it. */
+    public void approachMembers(long nowNanos) {
+        peers.members().stream().filter(Peer::isOutboundUp).forEach(peer -> approach(peer, nowNanos));
+    }
+
+    private void send(Peer peer, long nowNanos) {
+        sender.send(peer.id, FrameKind.HEARTBEAT, to(peer).write(new ByteWriter()), nowNanos);
+    }
+
+    private Heartbeat to(Peer peer) {
         if (context.phase() != Phase.MEMBER) {
             return Heartbeat.OF_JOINER;
         }
+        View view = state.view();
+        long theirs = peer.viewLine() == view.line() ? peer.viewNumber() : 0;
+        return new Heartbeat(ownSide(), view.contains(peer.id), theirs, state.lineage().digestAt(theirs));
+    }
+
+    /** This member's state and its side of a possible partition, as its heartbeats report them. */
+    public StateCopy ownSide() {
         View view = state.view();
         // Members that this one suspects don't count when two lines compare their sizes.
         long now = context.now();
@@ -93,7 +159,6 @@ public final class Heartbeats implements MembershipListener {
                 .count();
 
         Lineage lineage = state.lineage();
-        long theirs = peer.viewLine() == view.line() ? peer.viewNumber() : 0;
         StateCopy.Side side = new StateCopy.Side(
                 lineage.origin(),
                 lineage.entries(),
@@ -104,11 +169,6 @@ public final class Heartbeats implements MembershipListener {
                 view.oldest().ordinal());
         StateCopy own = state.describe();
         long epoch = storage.hasBegun() ? own.epoch() : own.epoch() - 1;
-        return new Heartbeat(
-                new StateCopy(
-                        own.kind(), own.isDurable(), own.line(), epoch, own.index(), List.of(), Optional.of(side)),
-                view.contains(peer.id),
-                theirs,
-                lineage.digestAt(theirs));
+        return new StateCopy(own.kind(), own.isDurable(), own.line(), epoch, own.index(), List.of(), Optional.of(side));
     }
 }

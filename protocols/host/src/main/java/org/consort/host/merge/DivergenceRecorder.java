@@ -1,5 +1,6 @@
 package org.consort.host.merge;
 
+import org.consort.host.membership.PeerLinks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,7 +12,6 @@ import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MembershipListener;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.metrics.GroupCounters.Count;
-import org.consort.host.peers.Peers;
 import org.consort.host.state.GroupState;
 import org.consort.host.storage.DivergenceLog;
 import org.slf4j.Logger;
@@ -23,10 +23,10 @@ public final class DivergenceRecorder implements MembershipListener {
 
     private final MemberContext context;
     private final GroupState state;
-    private final Peers peers;
+    private final PeerLinks peers;
     private final DivergenceLog divergence;
 
-    public DivergenceRecorder(MemberContext context, GroupState state, Peers peers, DivergenceLog divergence) {
+    public DivergenceRecorder(MemberContext context, GroupState state, PeerLinks peers, DivergenceLog divergence) {
         this.context = context;
         this.state = state;
         this.peers = peers;

@@ -1,5 +1,9 @@
 package org.consort.host.merge;
 
+import org.consort.host.membership.PeerSummary;
+import org.consort.host.membership.Heartbeats.Reply;
+import org.consort.host.wire.StateCopy;
+import java.util.function.Supplier;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,16 +17,10 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.context.MembershipListener;
-import org.consort.host.discovery.GroupSearch;
 import org.consort.host.log.Lineage;
 import org.consort.host.membership.Heartbeats;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.network.TransportAddress;
-import org.consort.host.peers.FailureDetector;
-import org.consort.host.peers.FrameSender;
-import org.consort.host.peers.NetworkPaths;
-import org.consort.host.peers.Peer;
-import org.consort.host.peers.Peers;
 import org.consort.host.policy.RecoveryPolicy;
 import org.consort.host.policy.RecoveryPolicy.Action;
 import org.consort.host.policy.RecoveryPolicy.Decision;
@@ -40,28 +38,24 @@ import org.slf4j.LoggerFactory;
  * that does not prevail yields, after asking. A member that allows it promises not to yield to the asker's line, so that the two sides
  * can't both vanish. Group's thread.
  */
-public final class PartitionMerge implements MembershipListener {
+public final class PartitionMerge  {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionMerge.class);
-    private static final long PROBE_FACTOR = 10;
+    /** For how many suspicion timeouts a warning lasts. The seeds are probed twice in that time. */
+private static final long WARNING_FACTOR = 20;
+
     private static final long PROMISE_FACTOR = 5;
-    private static final long LOST_FACTOR = 300;
+    
     /** How many other groups and sides it can deal with at once. */
     private static final int GROUP_LIMIT = 256;
 
     private final MemberContext context;
     private final GroupState state;
-    private final Peers peers;
-    private final FrameSender sender;
-    private final NetworkPaths paths;
-    private final Heartbeats heartbeats;
-    private final FailureDetector detector;
-    private final GroupSearch search;
+    private final Supplier<StateCopy> ownSide;
     private final long suspicionNanos;
     private final Map<Long, Long> promises = new HashMap<>();
     private final Set<Long> warnedOf = new HashSet<>();
-    private final Map<String, Long> lost = new HashMap<>();
-    private long nextProbeNanos;
+    
     private long approachDueNanos;
     private String warning = "";
     private String denial = "";
@@ -69,50 +63,32 @@ public final class PartitionMerge implements MembershipListener {
     /** When this member last met another group. */
     private long metNanos;
 
-    public PartitionMerge(
-            MemberContext context,
-            GroupState state,
-            Peers peers,
-            FrameSender sender,
-            NetworkPaths paths,
-            Heartbeats heartbeats,
-            FailureDetector detector,
-            GroupSearch search) {
+    /** @param ownSide describes this member's side at the time of the call */
+    public PartitionMerge(MemberContext context, GroupState state, Supplier<StateCopy> ownSide) {
         this.context = context;
         this.state = state;
-        this.peers = peers;
-        this.sender = sender;
-        this.paths = paths;
-        this.heartbeats = heartbeats;
-        this.detector = detector;
-        this.search = search;
+        this.ownSide = ownSide;
         this.suspicionNanos = context.settings().timing().suspicionNanos();
-        this.nextProbeNanos = context.now() + suspicionNanos;
+        
     }
 
-    /** A node has sent a heartbeat with its line and view. */
-    public void heard(Peer from, Heartbeat theirs, long nowNanos) {
-        if (context.phase() != Phase.MEMBER || !theirs.copy().isMember()) {
-            return;
-        }
-        boolean isNews = from.viewLine() != theirs.line() || from.viewNumber() != theirs.number();
-        from.setView(theirs.line(), theirs.number());
+    /** Decides on the reply to a member's heartbeat. */
+    public Reply onHeartbeat(PeerSummary from, Heartbeat theirs, long nowNanos) {
         if (state.excluded().isPresent() && (theirs.copy().kind() == Kind.ACTIVE || isInLaterEpoch(theirs))) {
-            askToYield(from, nowNanos);
-            return;
+            return Reply.ASK_TO_YIELD;
         }
         if (theirs.receiverIsMember()) {
-            return;
+            return Reply.NONE;
         }
-        View ours = state.view();
         if (!isSameSide(theirs)) {
-            meet(from, theirs, nowNanos);
-        } else if (theirs.number() > ours.number()) {
-            leftBehind(from, theirs, nowNanos);
-        } else if (isNews && theirs.number() < ours.number()) {
-            // This member can only conclude that it was left behind once it knows that both have the same history.
-            sendHeartbeat(from, nowNanos);
+            return meet(from, theirs, nowNanos);
         }
+        if (theirs.number() > state.view().number()) {
+            return leftBehind(theirs);
+        }
+        // The sender can only conclude that it was left behind once it knows that both have the same history.
+        boolean isNewView = from.viewLine() != theirs.line() || from.viewNumber() != theirs.number();
+        return isNewView && theirs.number() < state.view().number() ? Reply.HEARTBEAT : Reply.NONE;
     }
 
     /**
@@ -147,52 +123,39 @@ public final class PartitionMerge implements MembershipListener {
      * The group continues with that member, and with the other members of this view that move to its side. They may
      * fail before this node has the group's state.
      */
-    private void prepareToYield(Peer other, Heartbeat theirs) {
+    private void prepareToYield(MemberId other, Heartbeat theirs) {
         state.retained().retain(state, theirs.line());
         List<String> names = new ArrayList<>(state.otherNames());
-        names.add(other.id.name());
+        names.add(other.name());
         context.notes().wasWith(names);
     }
 
     /** The group has continued without this member. */
-    private void leftBehind(Peer from, Heartbeat theirs, long nowNanos) {
+    private Reply leftBehind(Heartbeat theirs) {
         if (theirs.receiversNumber() != state.view().number()) {
             // The other side has to know this member's last view before it can tell whether both have the same history.
-            sendHeartbeat(from, nowNanos);
-            return;
+            return Reply.HEARTBEAT;
         }
         // A member that is leaving knows this already. It ends when the protocol says that all remaining members
         // know it, too.
-        if (!context.isLeaving()) {
-            askToYield(from, nowNanos);
-        }
-    }
+        return context.isLeaving() ? Reply.NONE : Reply.ASK_TO_YIELD;
+}
 
-    /** Heartbeats can be old: their sender may have died since, and the others too. Only an answer shows that the group's state is there. */
-    private void askToYield(Peer to, long nowNanos) {
-        sender.send(to.id, FrameKind.YIELD_ASK, ours(to).write(new ByteWriter()), nowNanos);
-    }
-
-    private void sendHeartbeat(Peer to, long nowNanos) {
-        sender.send(to.id, FrameKind.HEARTBEAT, ours(to).write(new ByteWriter()), nowNanos);
-    }
-
-    /** Another line, or another side of this one. */
-    private void meet(Peer from, Heartbeat theirs, long nowNanos) {
+/** Another line, or another side of this one. */
+    private Reply meet(PeerSummary from, Heartbeat theirs, long nowNanos) {
         boolean forced = RecoveryPolicy.isSuperseded(state.describe(), theirs.copy());
         if (from.isMember() && !forced && state.forceable().isEmpty()) {
             // It has left this member's view, and the protocol does not know that yet: it has to form a view without it
             // first.
-            detector.complain(from.id, "it continued on another line without this member", nowNanos);
-            return;
+            return Reply.SUSPECT;
         }
-        Decision decision = decide(from, theirs);
+        Decision decision = decide(from.id(), theirs);
         if (decision.action() == Action.REFUSE) {
             warn(decision.why());
-            logOtherGroup(from, theirs);
-        } else if (decision.yields() && !promised(side(theirs), nowNanos)) {
-            askToYield(from, nowNanos);
-        }
+            logOtherGroup(from.id(), theirs);
+return Reply.NONE;
+}
+return decision.yields() && !promised(side(theirs), nowNanos) ? Reply.ASK_TO_YIELD : Reply.NONE;
     }
 
     /** Names a side: its line, or if that is this member's own, the line and the oldest member. */
@@ -202,17 +165,17 @@ public final class PartitionMerge implements MembershipListener {
                 : theirs.line();
     }
 
-    private Decision decide(Peer from, Heartbeat theirs) {
-        return RecoveryPolicy.decide(ours(from).copy(), from.id.name(), theirs.copy());
+    private Decision decide(MemberId from, Heartbeat theirs) {
+        return RecoveryPolicy.decide(ownSide.get(), from.name(), theirs.copy());
     }
 
-    private boolean prevails(Peer from, Heartbeat theirs) {
-        return RecoveryPolicy.prevails(ours(from).copy(), theirs.copy());
+    private boolean prevails( Heartbeat theirs) {
+        return RecoveryPolicy.prevails(ownSide.get(), theirs.copy());
     }
 
     /** A node denies access to this one. If this member is blocked, that may be the reason. */
     public void denied(String address, String why, long nowNanos) {
-        deniedUntilNanos = nowNanos + 2 * PROBE_FACTOR * suspicionNanos;
+        deniedUntilNanos = nowNanos + WARNING_FACTOR * suspicionNanos;
         denial = "the node at " + address + " denies access to this node (" + why
                 + "): give this node the same 'security' setting and secrets as that node, and restart this node";
         context.statusChanged();
@@ -235,7 +198,7 @@ public final class PartitionMerge implements MembershipListener {
         }
     }
 
-    private void logOtherGroup(Peer from, Heartbeat theirs) {
+    private void logOtherGroup(MemberId from, Heartbeat theirs) {
         metNanos = context.now();
 
         if (warnedOf.size() < GROUP_LIMIT && warnedOf.add(theirs.side().origin())) {
@@ -247,7 +210,7 @@ public final class PartitionMerge implements MembershipListener {
                             + " them again with the seeds of the group that you keep",
                     context.name(),
                     Long.toHexString(state.view().line()),
-                    from.id,
+                    from,
                     Long.toHexString(theirs.line()));
         }
     }
@@ -256,33 +219,30 @@ public final class PartitionMerge implements MembershipListener {
      * A member of another side asks whether it may yield to this one. An excluded member is about to give up its state itself, unless it is blocked.
      * Then it may have the newest copy that is left, and answers those in older views like any blocked member. Otherwise each would wait for the other.
      */
-    public void onYieldRequest(Peer from, Heartbeat theirs, long nowNanos) {
+    public Reply onYieldRequest(PeerSummary from, Heartbeat theirs, long nowNanos) {
         if (context.phase() != Phase.MEMBER || context.isLeaving()) {
-            return;
+            return Reply.NONE;
         }
         // A member of this view may yield only if it is stuck in an earlier epoch.
         if (from.isMember() && (!isSameSide(theirs) || theirs.copy().epoch() >= state.epoch())) {
-            return;
+            return Reply.NONE;
         }
         boolean isExcluded = state.excluded().isPresent();
         if (isSameSide(theirs)) {
             if (theirs.number() >= state.view().number() && !from.isMember()
                     || isExcluded && state.stalled().isEmpty()) {
-                return;
+                return Reply.NONE;
             }
-        } else if (!isExcluded && promises.size() < GROUP_LIMIT && prevails(from, theirs)) {
+        } else if (!isExcluded && promises.size() < GROUP_LIMIT && prevails( theirs)) {
             promises.put(side(theirs), nowNanos + PROMISE_FACTOR * suspicionNanos);
         } else {
-            return;
+            return Reply.NONE;
         }
-        // The answer needs the digest of the asker's view. No heartbeat may have named that view yet.
-        from.setView(theirs.line(), theirs.number());
-        ByteWriter grant = ours(from).write(new ByteWriter().putLong(theirs.line()));
-        sender.send(from.id, FrameKind.YIELD_GRANT, grant, nowNanos);
+        return Reply.GRANT_YIELD;
     }
 
     /** A member of a side that prevails allows this one to yield. Meanwhile this side may have changed, or promised not to. */
-    public void onYieldGrant(Peer from, ByteReader in, long nowNanos) {
+    public void onYieldGrant(MemberId from, ByteReader in, long nowNanos) {
         long line = in.getLong();
         Heartbeat theirs = Heartbeat.read(in);
         in.check(theirs.copy().isMember(), "a grant from a node that is not a member");
@@ -305,7 +265,7 @@ public final class PartitionMerge implements MembershipListener {
         }
         // An excluded member can't continue anyway.
         boolean yields = state.excluded().isPresent()
-                ? !prevails(from, theirs)
+                ? !prevails( theirs)
                 : decide(from, theirs).yields();
         if (!yields || promised(side(theirs), nowNanos)) {
             return;
@@ -313,20 +273,20 @@ public final class PartitionMerge implements MembershipListener {
         // The sender may be in this view: if it was forced, it left the view without the protocol, which could not
         // remove it.
         if (line == state.view().line()) {
-            LOG.warn("CONSORT-H206 group={} line={} yields-to={}", context.name(), Long.toHexString(line), from.id);
+            LOG.warn("CONSORT-H206 group={} line={} yields-to={}", context.name(), Long.toHexString(line), from);
             prepareToYield(from, theirs);
             if (state.isDurable()) {
                 context.notes().ignoreLog(state.logExtent(line, state.protocol().salvage()));
             }
             context.finish(
                     End.DIVERGED,
-                    "another part of the group, with " + from.id
+                    "another part of the group, with " + from
                             + ", takes precedence; this member yields to it and rejoins");
         }
     }
 
     /** Ends this member, because another one on the same side is ahead of it. */
-    private void rejoin(Peer ahead, Heartbeat theirs, String why) {
+    private void rejoin(MemberId ahead, Heartbeat theirs, String why) {
         prepareToYield(ahead, theirs);
         boolean isSure = theirs.receiversDigest() != Lineage.UNKNOWN;
         if (isSure && state.isDurable()) {
@@ -338,103 +298,39 @@ public final class PartitionMerge implements MembershipListener {
         context.finish(isSure ? End.EXCLUDED : End.DIVERGED, why);
     }
 
-    /**
-     * Members were removed from the view. Something between them and this member may have refused connections, so that
-     * they seem to be dead: looks for them for a while.
-     */
-    @Override
-    public void viewInstalled(View view, View before, List<String> names) {
-        long nowNanos = context.now();
-        for (String name : names) {
-            before.member(name).stream()
-                    .flatMap(member -> TransportAddress.of(member).stream())
-                    .forEach(address -> lost.put(address.toString(), nowNanos + LOST_FACTOR * suspicionNanos));
-        }
-        if (!names.isEmpty()) {
-            nextProbeNanos = Math.min(nextProbeNanos, nowNanos + suspicionNanos);
-        }
-    }
-
-    /** Called at every tick. From time to time it looks for other lines at the seeds. */
     public void tick(long nowNanos) {
         promises.values().removeIf(until -> until <= nowNanos);
-        search.probeFirstSeed(nowNanos);
-        if (nowNanos < nextProbeNanos || context.phase() != Phase.MEMBER) {
-            return;
-        }
-        if (nowNanos - metNanos > 2 * PROBE_FACTOR * suspicionNanos) {
+        if (nowNanos - metNanos > WARNING_FACTOR * suspicionNanos) {
             warn("");
         }
-        lost.values().removeIf(until -> until <= nowNanos);
-        nextProbeNanos = nowNanos + (lost.isEmpty() ? PROBE_FACTOR : 1) * suspicionNanos;
-        Set<String> addresses = new LinkedHashSet<>(search.discovery().addresses());
-        addresses.addAll(lost.keySet());
-        if (!state.stalled().isEmpty()) {
-            // The member that this one needs may not be among the seeds.
-            addresses.addAll(search.allAddresses());
-        }
-        for (String seed : addresses) {
-            TransportAddress address = paths.address(seed);
-            if (peers.all().stream()
-                    .noneMatch(p ->
-                            p.isOutboundUp() && p.path().address(p.address()).equals(address))) {
-                paths.greet(address);
-            }
-        }
     }
 
-    /** A seed answered. */
-    public void greeted(NetworkPath path, String address, MemberId id, long nowNanos) {
-        search.probed(path, address, id);
-        if (id.equals(context.self()) || peers.find(id) != null) {
-            return;
-        }
-        peers.lease(id, path, address, nowNanos + 2 * suspicionNanos);
-    }
-
-    /** A link to a node that isn't a member is up. That node has to connect back before it can answer. */
-    public void linked(Peer peer, long nowNanos) {
-        sender.send(peer.id, FrameKind.APPROACH, new ByteWriter().putText(peer.path().address), nowNanos);
-        sender.send(peer.id, FrameKind.HEARTBEAT, heartbeats.to(peer).write(new ByteWriter()), nowNanos);
-    }
+    
 
     /**
      * Ends this member if the protocol has excluded it while it leaves. Otherwise it keeps its state until it meets a member that has
      * the group's: the message that excluded this one may have been the last one of members that have died since.
+     *
+     * @return true if it is time to contact the members of its last view again
      */
-    public void checkExclusion(long nowNanos) {
+    public boolean checkExclusion(long nowNanos) {
         if (state.excluded().isEmpty() || context.phase() != Phase.MEMBER) {
-            return;
+            return false;
         }
         if (context.isLeaving()) {
             context.finish(End.EXCLUDED, state.excluded().get());
-            return;
+            return false;
         }
-        if (nowNanos >= approachDueNanos) {
+        boolean isDue = nowNanos >= approachDueNanos;
+        if (isDue) {
             approachDueNanos = nowNanos + context.settings().timing().heartbeatNanos();
-            approachMembers(nowNanos);
         }
         if (nowNanos - state.excludedNanos() > context.settings().timing().suspicionNanos()) {
             state.stalled(state.excluded().get()
                     + ", and this member retains its state until it finds a member that has the group's state");
         }
-    }
-
-    /**
-     * The others have formed a view without this member. They may have closed their links to it, and have to connect
-     * back to inform it.
-     */
-    private void approachMembers(long nowNanos) {
-        for (Peer peer : peers.members()) {
-            if (peer.isOutboundUp()) {
-                linked(peer, nowNanos);
-            }
-        }
-    }
-
-    private Heartbeat ours(Peer to) {
-        return heartbeats.to(to);
-    }
+    return isDue;
+}
 
     private boolean promised(long line, long nowNanos) {
         return promises.getOrDefault(line, Long.MIN_VALUE) > nowNanos;

@@ -87,10 +87,7 @@ public final class Peers {
         return peer != null && peer.path() == path;
     }
 
-    /** Stays connected to a node for some time, at an address on the path that it is reached over. */
-    public Peer lease(MemberId id, String address, long untilNanos) {
-        return lease(id, pathTo(id), address, untilNanos);
-    }
+    
 
     /** Stays connected to a node over this path; a member of the view keeps its current path. */
     public Peer lease(MemberId id, NetworkPath path, String address, long untilNanos) {

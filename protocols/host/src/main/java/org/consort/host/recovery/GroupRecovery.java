@@ -1,5 +1,7 @@
 package org.consort.host.recovery;
 
+import org.consort.host.membership.PeerLinks;
+import java.util.function.Consumer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +19,7 @@ import org.consort.host.context.LogExtent;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
-import org.consort.host.discovery.GroupSearch;
+
 import org.consort.host.network.FrameOrigin;
 import org.consort.host.modules.ResolvedStack;
 import org.consort.host.log.GroupSnapshot;
@@ -26,9 +28,6 @@ import org.consort.host.models.MemberModels;
 import org.consort.host.modules.ProtocolStandIn;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.network.TransportAddress;
-import org.consort.host.peers.FrameSender;
-import org.consort.host.peers.Peer;
-import org.consort.host.peers.Peers;
 import org.consort.host.policy.RecoveryPolicy;
 import org.consort.host.policy.RecoveryPolicy.Action;
 import org.consort.host.policy.RecoveryPolicy.Decision;
@@ -102,9 +101,8 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     private final Membership membership;
     private final MemberModels models;
     private final LogStorage storage;
-    private final Peers peers;
-    private final FrameSender sender;
-    private final GroupSearch search;
+    private final PeerLinks peers;
+    private final Consumer<String> onAddress;
     private final LogReader reader;
 
     private final RecoveryTransport transport;
@@ -129,15 +127,15 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     private long line;
     private long nextAnnouncementNanos = Long.MIN_VALUE;
 
-    public GroupRecovery(
+    /** @param onAddress receives the addresses of former members that are found on disk */
+public GroupRecovery(
             MemberContext context,
             GroupState state,
             Membership membership,
             MemberModels models,
             LogStorage storage,
-            Peers peers,
-            FrameSender sender,
-            GroupSearch search,
+            PeerLinks peers,
+            Consumer<String> onAddress,
             TransportRedirect redirect) {
         this.context = context;
         this.state = state;
@@ -145,8 +143,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         this.models = models;
         this.storage = storage;
         this.peers = peers;
-        this.sender = sender;
-        this.search = search;
+        this.onAddress = onAddress;
         this.reader = new LogReader(context, storage);
 
         this.transport = new RecoveryTransport(context, state, redirect);
@@ -242,7 +239,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         machine.salvage();
         head.view().members().stream()
                 .flatMap(member -> TransportAddress.of(member).stream())
-                .forEach(address -> search.learn(address.seenFrom(state.mainPath().transport)));
+                .forEach(address -> onAddress.accept(address.seenFrom(state.mainPath().transport)));
     }
 
     private void start(RecoveringEpoch recovering) {
@@ -256,7 +253,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     private RecoveringEpoch create(boolean runs) {
         ResolvedStack stack = state.stack();
         RecoveringEpoch recovering =
-                new RecoveringEpoch(context, peers, sender, this, state.epoch(), hasProtocolFailed());
+                new RecoveringEpoch(context, peers, this, state.epoch(), hasProtocolFailed());
         MemberId voter = new MemberId(context.self().name(), context.voterId().disk());
         recovering.setMachine(
                 runs
@@ -303,11 +300,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
                         state.lineage().timeline(),
                         recoveredLog().map(RecoveredLog::base))
                 .write(new ByteWriter());
-        for (Peer peer : peers.all()) {
-            if (peer.isOutboundUp()) {
-                sender.send(peer.id, FrameKind.RECOVERY_ANNOUNCEMENT, body, nowNanos);
-            }
-        }
+        peers.broadcast(FrameKind.RECOVERY_ANNOUNCEMENT, body, nowNanos);
     }
 
     /** A process announces that it has a log. Returns true if this node has to {@linkplain #beginCatchUp catch up} from there. */

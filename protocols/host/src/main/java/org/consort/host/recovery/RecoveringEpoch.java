@@ -1,5 +1,7 @@
 package org.consort.host.recovery;
 
+import org.consort.host.membership.PeerSummary;
+import org.consort.host.membership.PeerLinks;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.consort.Member;
@@ -8,9 +10,6 @@ import org.consort.View;
 import org.consort.host.context.MemberContext;
 import org.consort.host.modules.ProtocolStandIn;
 import org.consort.host.network.NetworkPath;
-import org.consort.host.peers.FrameSender;
-import org.consort.host.peers.Peer;
-import org.consort.host.peers.Peers;
 import org.consort.host.storage.EpochLog;
 import org.consort.host.wire.FrameKind;
 import org.consort.spi.Frame;
@@ -50,8 +49,7 @@ final class RecoveringEpoch implements ProtocolContext {
     }
 
     private final MemberContext context;
-    private final Peers peers;
-    private final FrameSender sender;
+    private final PeerLinks peers;
     private final Owner owner;
     private final long epoch;
     private final boolean isReadOnly;
@@ -64,10 +62,9 @@ final class RecoveringEpoch implements ProtocolContext {
 
     /** @param isReadOnly whether the machine only reads its log, and takes no part in the recovery, because its protocol has failed */
     RecoveringEpoch(
-            MemberContext context, Peers peers, FrameSender sender, Owner owner, long epoch, boolean isReadOnly) {
+            MemberContext context, PeerLinks peers, Owner owner, long epoch, boolean isReadOnly) {
         this.context = context;
         this.peers = peers;
-        this.sender = sender;
         this.owner = owner;
         this.epoch = epoch;
         this.isReadOnly = isReadOnly;
@@ -144,8 +141,7 @@ final class RecoveringEpoch implements ProtocolContext {
             if (one.getValue().equals(context.self())) {
                 continue;
             }
-            Peer peer = peers.find(one.getValue());
-            NetworkPath over = peer != null && peer.isOutboundUp() ? peer.path() : null;
+            NetworkPath over = peers.find(one.getValue()).filter(PeerSummary::isOutboundUp).map(PeerSummary::path).orElse(null);
             NetworkPath before = reportedLinks.get(one.getValue());
             if (before != null && before != over) {
                 reportedLinks.remove(one.getValue());
@@ -171,7 +167,7 @@ final class RecoveringEpoch implements ProtocolContext {
         NetworkPath over = now == null ? null : reportedLinks.get(now);
         return now == null || over == null
                 ? Channel.Offer.UNREACHABLE
-                : sender.protocol(now, over, filled, context.now());
+                : peers.sendProtocolFrame(now, over, filled, context.now());
     }
 
     @Override

@@ -1,5 +1,7 @@
 package org.consort.host.recovery;
 
+import org.consort.host.membership.PeerSummary;
+import org.consort.host.membership.PeerLinks;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -14,8 +16,6 @@ import org.consort.View;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
-import org.consort.host.peers.Peer;
-import org.consort.host.peers.Peers;
 import org.consort.host.policy.RecoveryPolicy;
 import org.consort.host.policy.RecoveryPolicy.Action;
 import org.consort.host.policy.RecoveryPolicy.Decision;
@@ -46,7 +46,7 @@ public final class RemainingCopies {
 
     private final MemberContext context;
     private final GroupState state;
-    private final Peers peers;
+    private final PeerLinks peers;
     private final Listener listener;
     private final Map<String, Asking> asking = new HashMap<>();
     /** Names of those that have asked in this round. */
@@ -68,7 +68,7 @@ public final class RemainingCopies {
      */
     private record Asking(MemberId id, Set<String> others, StateCopy copy) {}
 
-    public RemainingCopies(MemberContext context, GroupState state, Peers peers, Listener listener) {
+    public RemainingCopies(MemberContext context, GroupState state, PeerLinks peers, Listener listener) {
         this.context = context;
         this.state = state;
         this.peers = peers;
@@ -170,7 +170,7 @@ public final class RemainingCopies {
         return state.view()
                 .member(name)
                 .map(Member::id)
-                .map(peers::find)
+                .flatMap(peers::find)
                 .filter(peer -> peer.isOutboundUp() && !peer.isGone() && !peer.isSuspected())
                 .isPresent();
     }
@@ -244,7 +244,6 @@ public final class RemainingCopies {
 
     /** The number of the view that a member is in, as far as it has reported. */
     private long viewNumber(Member member) {
-        Peer peer = peers.find(member.id());
-        return peer == null ? state.view().number() : peer.viewNumber();
+        return peers.find(member.id()).map(PeerSummary::viewNumber).orElse(state.view().number());
     }
 }

@@ -330,6 +330,11 @@ public final class GroupState implements GroupSnapshot.Source {
         return context.phase() == Phase.MEMBER ? epochs.number() : adoptedEpoch;
     }
 
+    /** See {@link Epochs#isEnding}. */
+    public boolean isEpochEnding() {
+        return epochs.isEnding();
+    }
+
     /** Why this member could not continue with another stack in a view; empty if it could. */
     public Optional<String> refusal(ProtocolStack wanted, View view) {
         return validator.refusal(wanted, view, stack, isDurable(), true);

@@ -1,0 +1,81 @@
+package org.consort.host.membership;
+
+import java.util.Optional;
+import org.consort.MemberId;
+import org.consort.host.network.NetworkPath;
+import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peers;
+import org.consort.host.peers.FrameSender;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.Frame;
+import org.consort.spi.transport.Channel;
+import org.consort.host.transfer.Chunk;
+
+/**
+ * The other nodes, as joins, merges and recoveries see them. These read summaries, ask for links and send frames. They can't change a
+ * node's role or the evidence of its failure. Group's thread.
+ */
+public final class PeerLinks {
+
+    private final Peers peers;
+    private final FrameSender sender;
+
+    public PeerLinks(Peers peers, FrameSender sender) {
+        this.peers = peers;
+        this.sender = sender;
+    }
+
+    /** Empty if this member does not know the node. */
+    public Optional<PeerSummary> find(MemberId id) {
+        return Optional.ofNullable(peers.find(id)).map(PeerSummary::of);
+    }
+
+    /** Whether the node is unknown, has crashed or refuses connections. */
+    public boolean isGone(MemberId id) {
+        return find(id).map(PeerSummary::isGone).orElse(true);
+    }
+
+    /** See {@link Peers#anyDeparted}. */
+    public boolean anyDeparted() {
+        return peers.anyDeparted();
+    }
+
+    /** See {@link Peers#pathTo}. */
+    public NetworkPath pathTo(MemberId id) {
+        return peers.pathTo(id);
+    }
+
+    /** Stays connected to a node until this time. A member of the view keeps its current path. */
+    public PeerSummary lease(MemberId id, NetworkPath path, String address, long untilNanos) {
+        return PeerSummary.of(peers.lease(id, path, address, untilNanos));
+    }
+
+    /** Stays connected at the known address. */
+    public void renewLease(MemberId id, long untilNanos) {
+        peers.lease(id, pathTo(id), "", untilNanos);
+    }
+
+    /** See {@link FrameSender#send}. */
+    public boolean send(MemberId to, int kind, ByteWriter body, long nowNanos) {
+        return sender.send(to, kind, body, nowNanos);
+    }
+
+    /** Sends to every node whose link is up. */
+    public void broadcast(int kind, ByteWriter body, long nowNanos) {
+        for (Peer peer : peers.all()) {
+            if (peer.isOutboundUp()) {
+                sender.send(peer.id, kind, body, nowNanos);
+            }
+        }
+    }
+
+    /** See {@link FrameSender#chunk}. */
+    public boolean sendChunk(MemberId to, long transfer, Chunk chunk, long nowNanos) {
+        return sender.chunk(to, transfer, chunk, nowNanos);
+    }
+
+    /** See {@link FrameSender#protocol}. */
+    public Channel.Offer sendProtocolFrame(MemberId to, NetworkPath path, Frame frame, long nowNanos) {
+        return sender.protocol(to, path, frame, nowNanos);
+    }
+}
