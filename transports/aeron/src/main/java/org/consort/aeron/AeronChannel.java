@@ -1,5 +1,6 @@
 package org.consort.aeron;
 
+import org.consort.links.LinkSettings;
 import java.io.IOException;
 import java.nio.channels.SelectionKey;
 import java.util.ArrayList;
@@ -100,7 +101,7 @@ final class AeronChannel extends GroupChannel implements AeronLinkEventLoop.Part
 
     private void admit(AeronInboundHandshake.CheckedRequest checkedRequest) {
         ControlConnection control = checkedRequest.control();
-        if (isClosed() || incoming.size() >= context.settings().links().linksLimit()) {
+        if (isClosed() || incoming.size() >= LinkSettings.LINKS_LIMIT) {
             context.counters().overLimit.increment();
             Rejection why = isClosed()
                     ? Rejection.late()

@@ -30,7 +30,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
     @AttributeDefinition(
             description =
-                    "What runs the media driver: invoked (the groups' threads), threaded (a dedicated thread) or external (another process)")
+                    "What runs the media driver: invoked (the groups' threads) or external (another process)")
     String driver() default "invoked";
 
     @AttributeDefinition(
@@ -51,17 +51,8 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
     @AttributeDefinition(description = "Number of threads that run the groups; 0 for one per core, up to 8")
     int loops() default 0;
 
-    @AttributeDefinition(description = "Idle strategy of the threads: gentle, yield or spin")
+    @AttributeDefinition(description = "Idle strategy of the threads: gentle or yield")
     String idle() default "gentle";
-
-    @AttributeDefinition(description = "How long a gentle thread polls before it sleeps, in microseconds")
-    int awake_us() default 200;
-
-    @AttributeDefinition(description = "Maximum sleep time of a gentle thread, in milliseconds")
-    int sleep_ms() default 10;
-
-    @AttributeDefinition(description = "Maximum frame size that a group may request, in bytes")
-    int frame_limit_bytes() default 64 << 20;
 
     @AttributeDefinition(
             description = "Bytes that may be queued on one link, in addition to its log, before sending returns BUSY")
@@ -69,9 +60,6 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
     @AttributeDefinition(description = "Size of the buffer in which a link's frames are reassembled")
     int receive_buffer_bytes() default 1 << 20;
-
-    @AttributeDefinition(description = "Maximum number of incoming links per group")
-    int links_limit() default 1024;
 
     @AttributeDefinition(description = "Maximum total size of the driver's files, in bytes")
     long directory_limit_bytes() default 256L << 20;
@@ -81,11 +69,6 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
     @AttributeDefinition(description = "How long closing waits for peers to acknowledge the close, in milliseconds")
     int goodbye_ms() default 500;
-
-    @AttributeDefinition(
-            description =
-                    "Interval between attempts to reconnect a broken link, in milliseconds; 0 for the group's setting")
-    int probe_ms() default 0;
 
     @AttributeDefinition(
             description =

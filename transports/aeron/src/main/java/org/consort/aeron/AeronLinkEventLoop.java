@@ -40,6 +40,13 @@ final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
     private static final long REOPEN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long UNUSED_SLEEP_MILLIS = 500;
 
+/** The longest sleep of a loop that has channels. */
+private static final long SLEEP_MILLIS = 10;
+
+/** How long a loop polls without any work before it sleeps. */
+static final long AWAKE_NANOS = 200_000;
+
+
     /** A group on this loop. */
     interface Part {
         /** Delivers what was received and sends what is queued. Returns the amount of work done. */
@@ -282,17 +289,11 @@ final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
     }
 
     private void idle() throws IOException {
-        switch (context.settings().pace().idleMode()) {
-            case SPIN -> Thread.onSpinWait();
-            case YIELD -> YieldingIdleStrategy.INSTANCE.idle();
-            case GENTLE -> {
-                if (nowNanos - workedAtNanos < context.awakeNanos() || isBusy()) {
-                    YieldingIdleStrategy.INSTANCE.idle();
-                } else {
-                    sleep();
-                }
-            }
-        }
+        if (context.settings().idleMode() == IdleMode.YIELD || nowNanos - workedAtNanos < AWAKE_NANOS || isBusy()) {
+YieldingIdleStrategy.INSTANCE.idle();
+} else {
+sleep();
+}
     }
 
     private boolean isBusy() {
@@ -307,7 +308,7 @@ final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
     private void sleep() throws IOException {
         long most = parts.isEmpty()
                 ? UNUSED_SLEEP_MILLIS
-                : context.settings().pace().sleepMillis();
+                : SLEEP_MILLIS;
         long now = System.nanoTime();
         long millis = TimeUnit.NANOSECONDS.toMillis(timers.next(now, TimeUnit.MILLISECONDS.toNanos(most)) - now);
         asleep = true;

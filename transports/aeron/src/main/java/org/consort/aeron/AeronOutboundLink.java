@@ -242,7 +242,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
         frames = 0;
         bytes = 0;
         long now = linkContext.loop().nowNanos();
-        if (now - sentAtNanos > linkContext.context().awakeNanos() / BELL_DIVISOR) {
+        if (now - sentAtNanos > AeronLinkEventLoop.AWAKE_NANOS / BELL_DIVISOR) {
             linkContext.loop().scheduleBell(this);
         }
         sentAtNanos = now;

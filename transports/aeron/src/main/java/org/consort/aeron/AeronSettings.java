@@ -10,10 +10,11 @@ import org.consort.spi.Settings;
  * @param links the settings that all transports have in common; the port is for TCP and UDP, and 0 for any that is free
  *     in both
  * @param media how the driver runs
- * @param pace how event loops run
+ * @param loops the number of threads that the groups are distributed over
+ * @param idleMode what they do when there is no work
  * @param limits how much memory and disk space may be used
  */
-record AeronSettings(LinkSettings links, Driver media, Pace pace, Limits limits) {
+record AeronSettings(LinkSettings links, Driver media, int loops, IdleMode idleMode, Limits limits) {
 
     /**
      * How the media driver runs.
@@ -25,14 +26,7 @@ record AeronSettings(LinkSettings links, Driver media, Pace pace, Limits limits)
      */
     record Driver(DriverMode mode, String directory, int termBytes, int mtuBytes, int silenceMillis) {}
 
-    /**
-     * How event loops run.
-     *
-     * @param loops the number of threads that the groups are distributed over
-     * @param awakeMicros how long an event loop polls without any work before it sleeps
-     * @param sleepMillis the longest sleep
-     */
-    record Pace(int loops, IdleMode idleMode, int awakeMicros, int sleepMillis) {}
+    
 
     /**
      * How much memory and disk space may be used.
@@ -60,8 +54,7 @@ record AeronSettings(LinkSettings links, Driver media, Pace pace, Limits limits)
             "silence.ms",
             "loops",
             "idle",
-            "awake.us",
-            "sleep.ms",
+            
             "queue.limit.bytes",
             "receive.buffer.bytes",
             "directory.limit.bytes"));
@@ -76,7 +69,7 @@ record AeronSettings(LinkSettings links, Driver media, Pace pace, Limits limits)
         return new AeronSettings(
                 LinkSettings.read(AeronTransport.TYPE, settings, DEFAULT_PORT, HANDSHAKE_MILLIS),
                 driver(settings),
-                pace(settings),
+                (int) settings.number("loops", Math.min(Runtime.getRuntime().availableProcessors(), 8), 1, 256), settings.choice("idle", IdleMode.GENTLE),
                 limits(settings));
     }
 
@@ -103,14 +96,7 @@ record AeronSettings(LinkSettings links, Driver media, Pace pace, Limits limits)
         return new Driver(mode, directory, term, mtu, (int) settings.number("silence.ms", 10_000, 1000, 600_000));
     }
 
-    private static Pace pace(Settings settings) {
-        int cores = Runtime.getRuntime().availableProcessors();
-        return new Pace(
-                (int) settings.number("loops", Math.min(cores, 8), 1, 256),
-                settings.choice("idle", IdleMode.GENTLE),
-                (int) settings.number("awake.us", 200, 0, 1_000_000),
-                (int) settings.number("sleep.ms", 10, 1, 100));
-    }
+    
 
     private static Limits limits(Settings settings) {
         return new Limits(

@@ -39,7 +39,7 @@ final class DriverContexts {
                 .dirDeleteOnStart(true)
                 .dirDeleteOnShutdown(true)
                 .warnIfDirectoryExists(false)
-                .threadingMode(settings.mode() == DriverMode.INVOKED ? ThreadingMode.INVOKER : ThreadingMode.SHARED)
+                .threadingMode(ThreadingMode.INVOKER)
                 .sharedIdleStrategy(new BackoffIdleStrategy(10, 20, PARK_MIN_NANOS, PARK_MAX_NANOS))
                 .asyncExecutorEnabled(false)
                 .termBufferSparseFile(false)

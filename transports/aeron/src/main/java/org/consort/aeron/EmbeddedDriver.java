@@ -41,7 +41,7 @@ final class EmbeddedDriver implements AutoCloseable {
     private boolean closed;
 
     /** A driver that runs in this process. */
-    private record Running(MediaDriver driver, Optional<AgentInvoker> invoker, DriverDirectory directory) {}
+    private record Running(MediaDriver driver,  DriverDirectory directory) {}
 
     /**
      * Starts the driver, unless it is an external one.
@@ -98,7 +98,7 @@ final class EmbeddedDriver implements AutoCloseable {
         try {
             MediaDriver driver = MediaDriver.launch(DriverContexts.embedded(settings, directory, counters));
             counters.driverStarts.increment();
-            return new Running(driver, Optional.ofNullable(driver.sharedAgentInvoker()), directory);
+            return new Running(driver,  directory);
         } catch (RuntimeException | LinkageError e) {
             directory.close();
             throw e;
@@ -144,11 +144,11 @@ final class EmbeddedDriver implements AutoCloseable {
         }
         try {
             Running now = running;
-            if (now == null || now.invoker().isEmpty()) {
+            if (now == null ) {
                 return 0;
             }
             invokedAtNanos = System.nanoTime();
-            AgentInvoker invoker = now.invoker().get();
+            AgentInvoker invoker = now.driver().sharedAgentInvoker();
             int work = invoker.invoke();
             if (!invoker.isRunning()) {
                 throw new IllegalStateException("the media driver has stopped");

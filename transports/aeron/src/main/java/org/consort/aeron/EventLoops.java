@@ -36,7 +36,7 @@ final class EventLoops {
             }
         }
         if (best == null
-                || load(best) > 0 && loops.size() < context.settings().pace().loops()) {
+                || load(best) > 0 && loops.size() < context.settings().loops()) {
             best = start();
         }
         groups.merge(best, 1, Integer::sum);

@@ -5,7 +5,5 @@ enum IdleMode {
     /** Polls for a moment, then sleeps until it is woken. */
     GENTLE,
     /** Polls all the time, and lets other threads run in between. */
-    YIELD,
-    /** Polls all the time, and so occupies a core. */
-    SPIN
+    YIELD
 }

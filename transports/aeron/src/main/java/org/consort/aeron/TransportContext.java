@@ -27,10 +27,6 @@ record TransportContext(
         return settings.links().handshakeMillis();
     }
 
-    /** How long an event loop polls without any work before it sleeps. */
-    long awakeNanos() {
-        return settings.pace().awakeMicros() * 1000L;
-    }
 
     /** The timeout for each step of opening a link, and for the handshake of an accepted connection. */
     long handshakeNanos() {

@@ -50,13 +50,12 @@ class CleanCloseTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"invoked", "threaded"})
+    @Test
     @Tag("full")
-    void opening_and_closing_twenty_times_leaves_nothing(String driver) {
+    void opening_and_closing_twenty_times_leaves_nothing() {
         for (int round = 0; round < 20; round++) {
-            AeronTransport left = Nodes.open(Map.of("driver", driver));
-            AeronTransport right = Nodes.open(Map.of("driver", driver));
+            AeronTransport left = Nodes.open(Map.of());
+            AeronTransport right = Nodes.open(Map.of());
             RecordingHandler atA = Nodes.recorder();
             RecordingHandler atB = Nodes.recorder();
             Channel a = left.open(new ChannelRequest("g", new MemberId("a", 1), 100_000, 50_000_000), atA);

@@ -26,6 +26,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class ChannelRegistry<C extends GroupChannel> {
 
+    private static final int FRAME_LIMIT_BYTES = 64 << 20;
+
     private static final Logger LOG = LoggerFactory.getLogger(ChannelRegistry.class);
     /** Added to the timeout for goodbyes: closing sockets takes no longer than this. */
     private static final long MARGIN_MILLIS = 2000;
@@ -92,10 +94,10 @@ public final class ChannelRegistry<C extends GroupChannel> {
     }
 
     private void check(ChannelRequest request) {
-        if (request.frameLimitBytes() < 1 || request.frameLimitBytes() > settings.frameLimitBytes()) {
+        if (request.frameLimitBytes() < 1 || request.frameLimitBytes() > FRAME_LIMIT_BYTES) {
             throw new IllegalArgumentException("group '" + request.group() + "' requests frames of "
-                    + request.frameLimitBytes() + " bytes; setting 'frame.limit.bytes' of transport "
-                    + settings.transport() + " allows 1 to " + settings.frameLimitBytes());
+                    + request.frameLimitBytes() + " bytes; transport "
+                    + settings.transport() + " allows 1 to " + FRAME_LIMIT_BYTES);
         }
         int bytes = request.group().getBytes(StandardCharsets.UTF_8).length;
         if (bytes < 1 || bytes > ChannelRequest.GROUP_LIMIT) {

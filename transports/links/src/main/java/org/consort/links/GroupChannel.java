@@ -162,7 +162,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
         }
         boolean stood = peer.outbound() != null;
         breakOutbound(peer);
-        long probeNanos = context.settings().probeNanos(request.probeNanos());
+        long probeNanos = Math.max(1_000_000L, request.probeNanos());
         Reconnector.Target target =
                 new Reconnector.Target(to, probeNanos, outcome -> dial(to, Optional.of(id), outcome));
         Reconnector reconnector = new Reconnector(thread, context.counters(), target, peer);

@@ -10,34 +10,27 @@ import org.consort.spi.Settings;
  * @param transport its type, for messages
  * @param bind the address to listen on; port 0 for any free one
  * @param advertised the address that other nodes dial; empty for the bound address
- * @param frameLimitBytes the largest frame that any group may ask for
- * @param linksLimit the maximum number of links into one group
  * @param handshakeMillis timeout for a connecting node to identify itself, and for a dialled node to answer
  * @param goodbyeMillis how long closing waits for the peers' acknowledgement
- * @param probeMillis interval at which a link that is down is dialled; 0 for the interval that the group asks for
  * @param crashEvidence whether a refused connection is reported as evidence of a crash
  */
 public record LinkSettings(
         String transport,
         Endpoint bind,
         String advertised,
-        int frameLimitBytes,
-        int linksLimit,
         int handshakeMillis,
         int goodbyeMillis,
-        int probeMillis,
         boolean crashEvidence) {
 
-    private static final int MIB = 1 << 20;
+    /** The maximum number of links into one group. */
+public static final int LINKS_LIMIT = 1024;
+
     private static final List<String> KNOWN = List.of(
             "bind",
             "port",
             "advertised",
-            "frame.limit.bytes",
-            "links.limit",
             "handshake.ms",
             "goodbye.ms",
-            "probe.ms",
             "crash.evidence");
 
     /** The names of these settings and of those that only one transport has. */
@@ -59,11 +52,8 @@ public record LinkSettings(
                 transport,
                 bind(transport, settings, port),
                 advertised(transport, settings),
-                (int) settings.number("frame.limit.bytes", 64 * MIB, 1024, 1024 * MIB),
-                (int) settings.number("links.limit", 1024, 1, 65_536),
                 (int) settings.number("handshake.ms", handshakeMillis, 10, 60_000),
                 (int) settings.number("goodbye.ms", 500, 0, 60_000),
-                (int) settings.number("probe.ms", 0, 0, 3_600_000),
                 settings.flag("crash.evidence", true));
     }
 
@@ -118,8 +108,5 @@ public record LinkSettings(
         return "cannot listen on " + bind + ": " + remedy + " (" + reason + ")";
     }
 
-    /** Interval at which a link that is down is dialled, for a group that asks for this one. */
-    long probeNanos(long askedNanos) {
-        return probeMillis > 0 ? probeMillis * 1_000_000L : Math.max(1_000_000L, askedNanos);
-    }
+    
 }

@@ -41,7 +41,7 @@ class LinkSettingsTest {
         refused("bind", "bind", "127.0.0.1:80");
         refused("advertised", "advertised", "a:b:c");
         refused("crash.evidence", "crash.evidence", "yes");
-        refused("frame.limit.bytes", "frame.limit.bytes", "1");
+        
     }
 
     @Test
@@ -57,12 +57,7 @@ class LinkSettingsTest {
                 "[fe80::1]:7700", read("bind", "::", "advertised", "[fe80::1]").address(7700));
     }
 
-    @Test
-    void links_are_dialled_as_often_as_the_group_asks_unless_the_node_knows_better() {
-        assertEquals(50_000_000, read().probeNanos(50_000_000));
-        assertEquals(1_000_000, read().probeNanos(0), "never without a pause");
-        assertEquals(7_000_000, read("probe.ms", "7").probeNanos(50_000_000));
-    }
+    
 
     @Test
     void a_port_that_cannot_be_bound_is_told_with_the_remedy() {

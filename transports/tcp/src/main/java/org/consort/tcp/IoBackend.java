@@ -52,15 +52,7 @@ enum IoBackend {
         return NIO;
     }
 
-    /**
-     * Loads classes in advance that are first needed when a connection breaks. Loading them from a file takes
-     * milliseconds, and that would be on the thread on which a group is just recovering from a crash.
-     */
-    static void preloadClasses() {
-        load(NetworkErrors.class.getName());
-        load(EpollDomainSocketChannelConfig.class.getName());
-        load("io.netty.util.LeakPresenceDetector$AllocationProhibitedException");
-    }
+    
 
     /** Creates an event loop. Netty 4.1 has them only in groups, so there its global executor outlives the loop by a second. */
     @SuppressWarnings("deprecation") // Since Netty 4.2.

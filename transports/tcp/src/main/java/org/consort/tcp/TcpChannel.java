@@ -1,5 +1,6 @@
 package org.consort.tcp;
 
+import org.consort.links.LinkSettings;
 import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.Optional;
@@ -86,7 +87,7 @@ final class TcpChannel extends GroupChannel {
             accepted.refuse(Rejection.late());
             return;
         }
-        if (inboundLinks >= context.settings().links().linksLimit()) {
+        if (inboundLinks >= LinkSettings.LINKS_LIMIT) {
             context.counters().overLimit.increment();
             accepted.refuse(Rejection.tooManyLinks(request().self()));
             return;

@@ -30,28 +30,17 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
     @AttributeDefinition(description = "Number of threads that run the groups; 0 for one per core, up to 8")
     int loops() default 0;
 
-    @AttributeDefinition(description = "Maximum frame size that a group may request, in bytes")
-    int frame_limit_bytes() default 64 << 20;
-
     @AttributeDefinition(description = "Bytes that may be queued on one link before sending returns BUSY")
     int queue_limit_bytes() default 8 << 20;
 
     @AttributeDefinition(description = "Bytes that a link reads at once")
     int receive_buffer_bytes() default 256 << 10;
 
-    @AttributeDefinition(description = "Maximum number of incoming links per group")
-    int links_limit() default 1024;
-
     @AttributeDefinition(description = "Handshake timeout, in milliseconds; 0 for 2000, or 10000 with TLS")
     int handshake_ms() default 0;
 
     @AttributeDefinition(description = "How long closing waits for peers to acknowledge the close, in milliseconds")
     int goodbye_ms() default 500;
-
-    @AttributeDefinition(
-            description =
-                    "Interval between attempts to reconnect a broken link, in milliseconds; 0 for the group's setting")
-    int probe_ms() default 0;
 
     @AttributeDefinition(
             description =
