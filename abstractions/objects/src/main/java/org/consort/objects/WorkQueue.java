@@ -195,8 +195,7 @@ public final class WorkQueue<T> {
                 table.session().awaitRelease(requeue());
                 return;
             }
-            long millis =
-                    (long) Math.min(FIRST_DELAY_MILLIS * Math.pow(2, attempt() - 2), (double) MAX_DELAY_MILLIS);
+            long millis = (long) Math.min(FIRST_DELAY_MILLIS * Math.pow(2, attempt() - 2), (double) MAX_DELAY_MILLIS);
             LOG.warn(
                     "CONSORT-O108 group={} queue={} item={} has failed {} times, and returns in {} ms",
                     table.session().group().name(),

@@ -90,7 +90,8 @@ public final class DeploymentProgress {
             long steps = Math.min(TRANSFER_STEPS, 1 + state.totalBytes() / (KIB * KIB));
             long step = state.transferredBytes() * steps / state.totalBytes();
             if (step > 0) {
-                reportOnce("transferred " + step * 100 / steps + " % of " + (state.totalBytes() + KIB - 1) / KIB + " KiB");
+                reportOnce(
+                        "transferred " + step * 100 / steps + " % of " + (state.totalBytes() + KIB - 1) / KIB + " KiB");
             }
         }
         boolean removes = state.action() == Deployment.Action.REMOVE;

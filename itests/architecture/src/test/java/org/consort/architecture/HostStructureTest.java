@@ -1,15 +1,15 @@
 package org.consort.architecture;
 
 import static java.util.Map.entry;
-import java.util.TreeMap;
-import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.consort.architecture.planted.left.Left;
@@ -67,7 +67,9 @@ class HostStructureTest {
             entry("merge", Set.of("state", "membership")),
             entry("recovery", Set.of("state", "membership")),
             entry("join", Set.of("state", "membership", "discovery", "recovery")),
-            entry("member", Set.of("peers", "epochs", "discovery", "state", "membership", "merge", "recovery", "join")));
+            entry(
+                    "member",
+                    Set.of("peers", "epochs", "discovery", "state", "membership", "merge", "recovery", "join")));
 
     private final JavaClasses host = Repository.modules(module -> module.path().equals(Module.HOST))
             .get(0)
@@ -81,10 +83,11 @@ class HostStructureTest {
     @Test
     void the_membership_packages_have_only_the_listed_dependencies() {
         Map<String, Set<String>> found = new TreeMap<>();
-        Dependencies.uses(host).forEach((user, used) -> used.stream()
-                .map(HostStructureTest::subpackage)
-                .filter(other -> MEMBERSHIP.containsKey(other) && !other.equals(subpackage(user)))
-                .forEach(found.computeIfAbsent(subpackage(user), name -> new TreeSet<>())::add));
+        Dependencies.uses(host)
+                .forEach((user, used) -> used.stream()
+                        .map(HostStructureTest::subpackage)
+                        .filter(other -> MEMBERSHIP.containsKey(other) && !other.equals(subpackage(user)))
+                        .forEach(found.computeIfAbsent(subpackage(user), name -> new TreeSet<>())::add));
 
         MEMBERSHIP.forEach((name, allowed) -> assertEquals(allowed, found.get(name), name));
     }

@@ -51,6 +51,7 @@ class LogCodesTest {
                 bare,
                 "warnings without a code: take the next free one, and explain it in docs/reference/log-codes.md");
         assertTrue(said.size() > 40, said.toString());
-        assertEquals(List.copyOf(said), listed.stream().sorted().toList(), "docs/reference/log-codes.md has each code once");
+        assertEquals(
+                List.copyOf(said), listed.stream().sorted().toList(), "docs/reference/log-codes.md has each code once");
     }
 }

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.consort.benchmarks.BarChart.Bar;
-import org.consort.benchmarks.BarChart.Panel;
 import org.consort.benchmarks.BarChart.Category;
+import org.consort.benchmarks.BarChart.Panel;
 
 /** Writes the results of a batch: {@code performance.md}, its chart and the raw lines. */
 final class ResultsPage {
@@ -342,8 +342,8 @@ final class ResultsPage {
         List<Bar> bars = runs.stream()
                 .filter(run -> !(hasPublicApi && isInHost(run)))
                 .filter(run -> !isPipelined(run))
-                .filter(run ->
-                        topic.kind() != Kind.SILENCE || topic.kind().labelSuffix(run).isEmpty())
+                .filter(run -> topic.kind() != Kind.SILENCE
+                        || topic.kind().labelSuffix(run).isEmpty())
                 .map(run -> bar(run, topic))
                 .toList();
         boolean isMoreBetter = topic.measured().equals("msgs_s");

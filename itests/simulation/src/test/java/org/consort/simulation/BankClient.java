@@ -162,8 +162,8 @@ final class BankClient {
                             session.put(TABLE, key, value.getBytes(StandardCharsets.UTF_8));
                             return "";
                         }))
-                .thenAccept(reply ->
-                        recordOutcome(new Request("locks and writes", called, reads, Map.of(key.toString(), value)), reply));
+                .thenAccept(reply -> recordOutcome(
+                        new Request("locks and writes", called, reads, Map.of(key.toString(), value)), reply));
     }
 
     private void count(Database database) {

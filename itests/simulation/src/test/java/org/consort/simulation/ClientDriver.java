@@ -29,7 +29,8 @@ final class ClientDriver implements StateMachine {
      * @param restored called once the machine serves with a state that it adopted
      * @param entryMutator entries as the machine gets them, the answer is the last one's
      */
-    record Options(long gapNanos, int most, Runnable prompt, Runnable restored, Function<Entry, List<Entry>> entryMutator) {}
+    record Options(
+            long gapNanos, int most, Runnable prompt, Runnable restored, Function<Entry, List<Entry>> entryMutator) {}
 
     private final StateMachine machine;
     private final StateMachineContext context;

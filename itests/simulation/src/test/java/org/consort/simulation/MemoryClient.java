@@ -107,7 +107,8 @@ final class MemoryClient {
 
     private void release(Session mine) {
         AcknowledgedWrites.Release release = notes.releases();
-        var unused = Outcome.of(mine.release()).thenAccept(reply -> notes.recordOutcome(release, reply, Map.of(), Map.of()));
+        var unused =
+                Outcome.of(mine.release()).thenAccept(reply -> notes.recordOutcome(release, reply, Map.of(), Map.of()));
     }
 
     private void writeVolatile(Session mine) {

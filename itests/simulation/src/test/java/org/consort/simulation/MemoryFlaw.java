@@ -67,7 +67,9 @@ enum MemoryFlaw {
         ByteBuffer bytes = copy(entry);
         int at = bytes.limit() - ATOMIC;
         boolean isConditional = bytes.limit() > ATOMIC && bytes.get(0) == WRITE && bytes.get(at) == 2;
-        return isConditional && isAlone(bytes) ? FlawedEntry.of(entry, bytes.put(at, (byte) 1), entry.isLocal()) : entry;
+        return isConditional && isAlone(bytes)
+                ? FlawedEntry.of(entry, bytes.put(at, (byte) 1), entry.isLocal())
+                : entry;
     }
 
     /** Nothing but an atomic operation. */
@@ -81,7 +83,9 @@ enum MemoryFlaw {
             return entry;
         }
         int at = BARRIER_NAME + 1 + bytes.get(BARRIER_NAME);
-        return bytes.getInt(at) > 2 ? FlawedEntry.of(entry, bytes.putInt(at, bytes.getInt(at) - 1), entry.isLocal()) : entry;
+        return bytes.getInt(at) > 2
+                ? FlawedEntry.of(entry, bytes.putInt(at, bytes.getInt(at) - 1), entry.isLocal())
+                : entry;
     }
 
     private static List<Entry> torn(Entry entry, List<Entry> late) {

@@ -1,6 +1,5 @@
 package org.consort.simulation;
 
-import java.util.stream.LongStream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.consort.Force;
 import org.consort.Group;
 import org.consort.Outcome;
@@ -89,7 +89,8 @@ class ProtocolExceptionTest {
 
     @Test
     void a_member_that_outlives_the_others_keeps_its_state_until_its_log_is_read() {
-        for (long seed : LongStream.concat(LongStream.of(2), LongStream.of(seeds())).toArray()) {
+        for (long seed :
+                LongStream.concat(LongStream.of(2), LongStream.of(seeds())).toArray()) {
             Run run = new Run(seed, "[bc]", "frame", 300);
             run.everywhere = "recovered";
             run.run("quorum", force("a", 14_000, Force.EVEN_IF_ORDERING));
@@ -136,7 +137,7 @@ class ProtocolExceptionTest {
         private final String methods;
         private final Map<String, Process> processes = new HashMap<>();
         private String everywhere = "";
-private long callsLeft;
+        private long callsLeft;
         private long correctedMillis = 1_000_000;
         private boolean isCorrected;
         private boolean wasBlockedAfterForce;
@@ -169,7 +170,9 @@ private long callsLeft;
         }
 
         private void call(String node, String method) {
-            if (!isCorrected && (node.matches(nodes) && method.matches(methods) || method.equals(everywhere)) && --callsLeft < 0) {
+            if (!isCorrected
+                    && (node.matches(nodes) && method.matches(methods) || method.equals(everywhere))
+                    && --callsLeft < 0) {
                 throw new IllegalStateException("planted");
             }
         }

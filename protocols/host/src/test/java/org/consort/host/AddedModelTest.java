@@ -300,7 +300,8 @@ class AddedModelTest {
 
     private void awaitRefusal(String name) {
         cluster.network.await(
-                "a refusal", () -> cluster.group(name).stateDetail().contains(VersionLevels.missingModelReason("late")));
+                "a refusal",
+                () -> cluster.group(name).stateDetail().contains(VersionLevels.missingModelReason("late")));
     }
 
     private boolean hasService(String name) {

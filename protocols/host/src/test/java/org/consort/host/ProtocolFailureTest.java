@@ -1,6 +1,5 @@
 package org.consort.host;
 
-import org.consort.spi.model.ModelFactory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -24,6 +23,7 @@ import org.consort.View;
 import org.consort.host.modules.InstalledProtocol;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Settings;
+import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -124,7 +124,8 @@ class ProtocolFailureTest {
         cluster.network.await("the change", changed::isDone);
         for (String name : List.of("a", "b", "c")) {
             cluster.submit("c", "before " + name);
-            assertTrue(cluster.replaced(ConsortNode.moduleRemoving(cluster.group(name), cluster.modules.get(name).models.remove(0))));
+            assertTrue(cluster.replaced(ConsortNode.moduleRemoving(
+                    cluster.group(name), cluster.modules.get(name).models.remove(0))));
         }
         boolean[] isLeaving = {false};
         fails = (node, method) -> isLeaving[0] |= node.equals("c") && method.equals("leave");

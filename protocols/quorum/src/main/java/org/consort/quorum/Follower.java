@@ -115,7 +115,9 @@ final class Follower {
     /** A burst is over: acknowledges what is stable here (§3.8). */
     void burstEnd(MemberId leader) {
         long stable = Math.min(matched, context.durable().stable());
-        if ((answerDue || stable > acknowledged) && stable >= 0 && context.sender().appended(leader, stable, round)) {
+        if ((answerDue || stable > acknowledged)
+                && stable >= 0
+                && context.sender().appended(leader, stable, round)) {
             answerDue = false;
             acknowledged = stable;
         }

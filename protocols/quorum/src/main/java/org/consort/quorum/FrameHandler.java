@@ -122,7 +122,8 @@ final class FrameHandler {
         long lastTerm = in.getCounter();
         boolean leaderIsDead = in.getFlag();
         in.atEnd();
-        machine.election.onVoteRequest(from, new LeaderElection.VoteRequest(of, !real, last, lastTerm, leaderIsDead), nowNanos);
+        machine.election.onVoteRequest(
+                from, new LeaderElection.VoteRequest(of, !real, last, lastTerm, leaderIsDead), nowNanos);
     }
 
     private void vote(MemberId from, long of, ByteReader in, long nowNanos) {

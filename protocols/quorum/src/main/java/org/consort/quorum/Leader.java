@@ -441,7 +441,9 @@ final class Leader implements VotePredicate {
     /** True if a voter that is not suspected has missed its response timeout. */
     boolean hasSilentVoter() {
         for (Progress other : targets) {
-            if (log.config().has(other.ordinal()) && !context.status().isGone(other.id()) && heartbeats.isSilent(other, 0)) {
+            if (log.config().has(other.ordinal())
+                    && !context.status().isGone(other.id())
+                    && heartbeats.isSilent(other, 0)) {
                 return true;
             }
         }

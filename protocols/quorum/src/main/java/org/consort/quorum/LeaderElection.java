@@ -113,7 +113,9 @@ final class LeaderElection implements VotePredicate {
 
     /** Becomes a candidate: after a pre-vote, or without one if the leader asks for that (§3.10). */
     void campaign(long nowNanos) {
-        if (isPromotable() && !term.isLeading() && context.durable().failureReason().isEmpty()) {
+        if (isPromotable()
+                && !term.isLeading()
+                && context.durable().failureReason().isEmpty()) {
             resetTimeout(nowNanos);
             term.becomeCandidate(context.self());
             requestVotes();

@@ -116,7 +116,8 @@ final class MembershipChange {
         }
         if (!log.config().has(context.ordinal())) {
             // This leader has committed its own removal from the voters (§4.2.2).
-            leader.bestSuccessor().ifPresent(successor -> context.sender().plain(successor.id(), MessageKind.TIMEOUT_NOW));
+            leader.bestSuccessor()
+                    .ifPresent(successor -> context.sender().plain(successor.id(), MessageKind.TIMEOUT_NOW));
             context.term().stepDown();
             return false;
         }

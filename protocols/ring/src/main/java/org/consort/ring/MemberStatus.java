@@ -266,7 +266,8 @@ final class MemberStatus {
         for (Map.Entry<Pair, Complaint> entry : complaints.entrySet()) {
             Pair pair = entry.getKey();
             if (entry.getValue().isDue(nowNanos) && pair.isOf(view)) {
-                pairs.add(pair.reporter().name() + " cannot hear " + pair.target().name());
+                pairs.add(
+                        pair.reporter().name() + " cannot hear " + pair.target().name());
             }
         }
         return String.join(", ", pairs);

@@ -516,7 +516,8 @@ final class RingView {
     private void propose(ReceivedFrame frame, long nowNanos) {
         Ballot ballot = frame.ballot();
         BitSet unawaited = RankVector.readRanks(frame.in(), topology.size());
-        acceptor.propose(frame.from(), ballot, new ViewChangeAcceptor.AcceptRequest(readProposal(frame), unawaited), nowNanos);
+        acceptor.propose(
+                frame.from(), ballot, new ViewChangeAcceptor.AcceptRequest(readProposal(frame), unawaited), nowNanos);
     }
 
     private void accept(ReceivedFrame frame, long nowNanos) {

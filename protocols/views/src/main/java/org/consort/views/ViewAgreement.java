@@ -233,7 +233,8 @@ public final class ViewAgreement {
         MemberId leader = reachable.coordinator(view()).orElse(self);
         if (!leader.equals(self)) {
             Frame frame = frame(MessageKind.REQUEST);
-            joinsAndLeaves.write(frame, joinsAndLeaves.isLeaving(self) && mayLeave(self), frozen ? promised.attempt() : 0);
+            joinsAndLeaves.write(
+                    frame, joinsAndLeaves.isLeaving(self) && mayLeave(self), frozen ? promised.attempt() : 0);
             context.send(leader, frame);
         } else if (mayGoOn) {
             coordinate(there, now);

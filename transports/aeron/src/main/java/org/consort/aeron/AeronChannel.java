@@ -1,6 +1,5 @@
 package org.consort.aeron;
 
-import org.consort.links.LinkSettings;
 import java.io.IOException;
 import java.nio.channels.SelectionKey;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import org.consort.MemberId;
 import org.consort.links.CrashReport;
 import org.consort.links.DialAttempt;
 import org.consort.links.GroupChannel;
+import org.consort.links.LinkSettings;
 import org.consort.links.Rejection;
 import org.consort.links.handshake.CrashReportCodec;
 import org.consort.links.handshake.HandshakeRequest;

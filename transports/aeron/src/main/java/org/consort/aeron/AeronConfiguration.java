@@ -29,8 +29,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
     String advertised() default "";
 
     @AttributeDefinition(
-            description =
-                    "What runs the media driver: invoked (the groups' threads) or external (another process)")
+            description = "What runs the media driver: invoked (the groups' threads) or external (another process)")
     String driver() default "invoked";
 
     @AttributeDefinition(

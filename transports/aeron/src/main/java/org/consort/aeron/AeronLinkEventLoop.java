@@ -40,12 +40,11 @@ final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
     private static final long REOPEN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long UNUSED_SLEEP_MILLIS = 500;
 
-/** The longest sleep of a loop that has channels. */
-private static final long SLEEP_MILLIS = 10;
+    /** The longest sleep of a loop that has channels. */
+    private static final long SLEEP_MILLIS = 10;
 
-/** How long a loop polls without any work before it sleeps. */
-static final long AWAKE_NANOS = 200_000;
-
+    /** How long a loop polls without any work before it sleeps. */
+    static final long AWAKE_NANOS = 200_000;
 
     /** A group on this loop. */
     interface Part {
@@ -290,10 +289,10 @@ static final long AWAKE_NANOS = 200_000;
 
     private void idle() throws IOException {
         if (context.settings().idleMode() == IdleMode.YIELD || nowNanos - workedAtNanos < AWAKE_NANOS || isBusy()) {
-YieldingIdleStrategy.INSTANCE.idle();
-} else {
-sleep();
-}
+            YieldingIdleStrategy.INSTANCE.idle();
+        } else {
+            sleep();
+        }
     }
 
     private boolean isBusy() {
@@ -306,9 +305,7 @@ sleep();
     }
 
     private void sleep() throws IOException {
-        long most = parts.isEmpty()
-                ? UNUSED_SLEEP_MILLIS
-                : SLEEP_MILLIS;
+        long most = parts.isEmpty() ? UNUSED_SLEEP_MILLIS : SLEEP_MILLIS;
         long now = System.nanoTime();
         long millis = TimeUnit.NANOSECONDS.toMillis(timers.next(now, TimeUnit.MILLISECONDS.toNanos(most)) - now);
         asleep = true;

@@ -82,8 +82,10 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
         AeronSettings settings = linkContext.context().settings();
         deadlineNanos = System.nanoTime() + linkContext.context().handshakeNanos();
         try {
-            Optional<String> lacking =
-                    linkContext.context().driver().spaceShortage(1, settings.media().termBytes());
+            Optional<String> lacking = linkContext
+                    .context()
+                    .driver()
+                    .spaceShortage(1, settings.media().termBytes());
             if (lacking.isPresent()) {
                 throw new AeronException(lacking.get());
             }

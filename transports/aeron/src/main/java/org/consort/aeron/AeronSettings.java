@@ -26,8 +26,6 @@ record AeronSettings(LinkSettings links, Driver media, int loops, IdleMode idleM
      */
     record Driver(DriverMode mode, String directory, int termBytes, int mtuBytes, int silenceMillis) {}
 
-    
-
     /**
      * How much memory and disk space may be used.
      *
@@ -54,7 +52,6 @@ record AeronSettings(LinkSettings links, Driver media, int loops, IdleMode idleM
             "silence.ms",
             "loops",
             "idle",
-            
             "queue.limit.bytes",
             "receive.buffer.bytes",
             "directory.limit.bytes"));
@@ -69,7 +66,8 @@ record AeronSettings(LinkSettings links, Driver media, int loops, IdleMode idleM
         return new AeronSettings(
                 LinkSettings.read(AeronTransport.TYPE, settings, DEFAULT_PORT, HANDSHAKE_MILLIS),
                 driver(settings),
-                (int) settings.number("loops", Math.min(Runtime.getRuntime().availableProcessors(), 8), 1, 256), settings.choice("idle", IdleMode.GENTLE),
+                (int) settings.number("loops", Math.min(Runtime.getRuntime().availableProcessors(), 8), 1, 256),
+                settings.choice("idle", IdleMode.GENTLE),
                 limits(settings));
     }
 
@@ -95,8 +93,6 @@ record AeronSettings(LinkSettings links, Driver media, int loops, IdleMode idleM
         }
         return new Driver(mode, directory, term, mtu, (int) settings.number("silence.ms", 10_000, 1000, 600_000));
     }
-
-    
 
     private static Limits limits(Settings settings) {
         return new Limits(

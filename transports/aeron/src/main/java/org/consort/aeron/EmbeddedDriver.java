@@ -41,7 +41,7 @@ final class EmbeddedDriver implements AutoCloseable {
     private boolean closed;
 
     /** A driver that runs in this process. */
-    private record Running(MediaDriver driver,  DriverDirectory directory) {}
+    private record Running(MediaDriver driver, DriverDirectory directory) {}
 
     /**
      * Starts the driver, unless it is an external one.
@@ -98,7 +98,7 @@ final class EmbeddedDriver implements AutoCloseable {
         try {
             MediaDriver driver = MediaDriver.launch(DriverContexts.embedded(settings, directory, counters));
             counters.driverStarts.increment();
-            return new Running(driver,  directory);
+            return new Running(driver, directory);
         } catch (RuntimeException | LinkageError e) {
             directory.close();
             throw e;
@@ -144,7 +144,7 @@ final class EmbeddedDriver implements AutoCloseable {
         }
         try {
             Running now = running;
-            if (now == null ) {
+            if (now == null) {
                 return 0;
             }
             invokedAtNanos = System.nanoTime();

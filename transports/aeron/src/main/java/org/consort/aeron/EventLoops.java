@@ -35,8 +35,7 @@ final class EventLoops {
                 best = loop;
             }
         }
-        if (best == null
-                || load(best) > 0 && loops.size() < context.settings().loops()) {
+        if (best == null || load(best) > 0 && loops.size() < context.settings().loops()) {
             best = start();
         }
         groups.merge(best, 1, Integer::sum);

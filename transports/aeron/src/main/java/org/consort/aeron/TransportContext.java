@@ -27,7 +27,6 @@ record TransportContext(
         return settings.links().handshakeMillis();
     }
 
-
     /** The timeout for each step of opening a link, and for the handshake of an accepted connection. */
     long handshakeNanos() {
         return settings.links().handshakeMillis() * 1_000_000L;

@@ -23,8 +23,6 @@ import org.consort.spi.transport.ChannelRequest;
 import org.consort.testkit.transport.RecordingHandler;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** When close returns, nothing of the transport is left: no thread, no file, no mapping. */
 class CleanCloseTest {

@@ -40,7 +40,8 @@ final class LinkPeer implements Reconnector.Owner {
     private long readsWhenSuperseded = -1;
 
     /** The state that all peers of one group share. */
-    record Shared(String transport, String group, boolean crashEvidence, GuardedHandler handler, EventLoopThread thread) {}
+    record Shared(
+            String transport, String group, boolean crashEvidence, GuardedHandler handler, EventLoopThread thread) {}
 
     LinkPeer(MemberId id, Shared shared) {
         this.id = id;

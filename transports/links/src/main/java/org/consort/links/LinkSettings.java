@@ -23,15 +23,10 @@ public record LinkSettings(
         boolean crashEvidence) {
 
     /** The maximum number of links into one group. */
-public static final int LINKS_LIMIT = 1024;
+    public static final int LINKS_LIMIT = 1024;
 
-    private static final List<String> KNOWN = List.of(
-            "bind",
-            "port",
-            "advertised",
-            "handshake.ms",
-            "goodbye.ms",
-            "crash.evidence");
+    private static final List<String> KNOWN =
+            List.of("bind", "port", "advertised", "handshake.ms", "goodbye.ms", "crash.evidence");
 
     /** The names of these settings and of those that only one transport has. */
     public static List<String> with(List<String> own) {
@@ -107,6 +102,4 @@ public static final int LINKS_LIMIT = 1024;
                 : "set 'bind' of transport " + transport + " to a host name or IP address of this machine";
         return "cannot listen on " + bind + ": " + remedy + " (" + reason + ")";
     }
-
-    
 }

@@ -41,7 +41,6 @@ class LinkSettingsTest {
         refused("bind", "bind", "127.0.0.1:80");
         refused("advertised", "advertised", "a:b:c");
         refused("crash.evidence", "crash.evidence", "yes");
-        
     }
 
     @Test
@@ -56,8 +55,6 @@ class LinkSettingsTest {
         assertEquals(
                 "[fe80::1]:7700", read("bind", "::", "advertised", "[fe80::1]").address(7700));
     }
-
-    
 
     @Test
     void a_port_that_cannot_be_bound_is_told_with_the_remedy() {

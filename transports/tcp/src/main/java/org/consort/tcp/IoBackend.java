@@ -7,7 +7,6 @@ import io.netty.channel.ServerChannel;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
-import io.netty.channel.epoll.EpollDomainSocketChannelConfig;
 import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
@@ -19,7 +18,6 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.util.Map;
 import java.util.concurrent.ThreadFactory;
-import org.consort.links.NetworkErrors;
 
 /** The API by which the operating system reports that sockets are ready. */
 enum IoBackend {
@@ -51,8 +49,6 @@ enum IoBackend {
         }
         return NIO;
     }
-
-    
 
     /** Creates an event loop. Netty 4.1 has them only in groups, so there its global executor outlives the loop by a second. */
     @SuppressWarnings("deprecation") // Since Netty 4.2.

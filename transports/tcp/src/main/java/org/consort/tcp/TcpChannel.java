@@ -1,6 +1,5 @@
 package org.consort.tcp;
 
-import org.consort.links.LinkSettings;
 import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.Optional;
@@ -8,6 +7,7 @@ import org.consort.MemberId;
 import org.consort.links.CrashReport;
 import org.consort.links.DialAttempt;
 import org.consort.links.GroupChannel;
+import org.consort.links.LinkSettings;
 import org.consort.links.Rejection;
 import org.consort.links.handshake.CrashReportCodec;
 import org.consort.links.handshake.HandshakeRequest;

@@ -58,7 +58,7 @@ final class TcpTransport implements Transport {
             resolver.close();
             throw e;
         }
-        
+
         this.address = settings.links().address(listener.port());
         tls.ifPresent(files -> loops.listening()
                 .scheduleWithFixedDelay(files::renew, RENEWAL_SECONDS, RENEWAL_SECONDS, TimeUnit.SECONDS));

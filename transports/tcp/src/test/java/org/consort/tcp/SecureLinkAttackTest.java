@@ -153,7 +153,9 @@ class SecureLinkAttackTest {
 
     @Test
     void somebody_on_the_wire_reads_what_is_only_authenticated() {
-        sendText(link(SecureTransports.authenticated(friend, SECRET), SecureTransports.authenticated(victim, SECRET)), 1);
+        sendText(
+                link(SecureTransports.authenticated(friend, SECRET), SecureTransports.authenticated(victim, SECRET)),
+                1);
         assertTrue(proxy.saw(PAYLOAD));
     }
 

@@ -40,9 +40,7 @@ class DocumentedExampleTest {
         String body = source.substring(source.indexOf("/** Keeps one version"));
         String page = Files.readString(module.resolve("../../docs/guide/control.md"));
 
-        assertTrue(
-                page.contains("```java\n" + body + "```"),
-                "copy RollingUpgrade.java into docs/guide/control.md");
+        assertTrue(page.contains("```java\n" + body + "```"), "copy RollingUpgrade.java into docs/guide/control.md");
         assertTrue(
                 body.lines().count() <= 60,
                 "an example fits a page: " + body.lines().count() + " lines");

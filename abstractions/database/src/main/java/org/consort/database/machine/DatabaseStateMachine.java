@@ -412,7 +412,8 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         if (gone.isEmpty()) {
             return;
         }
-        LockTable.ReleaseResult passed = state.locks().release(gone, at, state.store().ticks());
+        LockTable.ReleaseResult passed =
+                state.locks().release(gone, at, state.store().ticks());
         // Before the grants, so that a holder at this member learns of its loss first.
         gone.forEach(hold -> registry.releaseListeners().check(this, hold.lock()));
         for (LockHold hold : passed.granted()) {

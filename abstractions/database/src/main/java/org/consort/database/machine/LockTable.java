@@ -191,7 +191,9 @@ final class LockTable {
                 hold.scopes().stream().map(LockScope::scope).toList(),
                 hold.isHeld()
                         ? List.of()
-                        : blockers(hold, MAX_REPORTED_BLOCKERS).stream().map(LockHold::lock).toList());
+                        : blockers(hold, MAX_REPORTED_BLOCKERS).stream()
+                                .map(LockHold::lock)
+                                .toList());
     }
 
     /** Adds a lock from a request or a snapshot. */

@@ -129,7 +129,9 @@ final class AgreementState {
         if (exchange.receive(from, in)) {
             publish();
             scheduleNextTurn();
-        } else if (asks && !isReplyDue && (exchange.isEmpty() || exchange.convergedValue().isPresent())) {
+        } else if (asks
+                && !isReplyDue
+                && (exchange.isEmpty() || exchange.convergedValue().isPresent())) {
             isReplyDue = true;
             gossip.call(answers, 1);
         }

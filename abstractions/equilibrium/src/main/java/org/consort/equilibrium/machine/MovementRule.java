@@ -93,8 +93,8 @@ final class MovementRule {
                 failureReason = "";
                 return to;
             }
-            failureReason = "a move function moved from " + from + " to " + to + ", which is not between " + hull.getMin()
-                    + " and " + hull.getMax() + ": it must stay between the values of the members";
+            failureReason = "a move function moved from " + from + " to " + to + ", which is not between "
+                    + hull.getMin() + " and " + hull.getMax() + ": it must stay between the values of the members";
         } catch (Throwable e) {
             failureReason = "a move function failed: " + e;
         }

@@ -58,9 +58,7 @@ class DocumentedExampleTest {
         String body = source.substring(source.indexOf("/** Several nodes"));
         String page = Files.readString(module.resolve("../../docs/guide/equilibrium.md"));
 
-        assertTrue(
-                page.contains("```java\n" + body + "```"),
-                "copy StreamReaders.java into docs/guide/equilibrium.md");
+        assertTrue(page.contains("```java\n" + body + "```"), "copy StreamReaders.java into docs/guide/equilibrium.md");
         assertTrue(
                 body.lines().count() <= 60,
                 "an example fits a page: " + body.lines().count() + " lines");

@@ -156,7 +156,8 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
             case EntryCodec.REPLICA_MESSAGE -> {
                 Optional<ReplicatedService> service = service(in.getText(Limits.NAME_BYTES));
                 long generation = in.getLong();
-                service.filter(s -> s.generation() == generation).ifPresent(s -> s.onReplicaMessage(entry.sender(), in, index));
+                service.filter(s -> s.generation() == generation)
+                        .ifPresent(s -> s.onReplicaMessage(entry.sender(), in, index));
                 yield NOTHING;
             }
             default -> throw new MalformedException("an entry of an unknown kind");

@@ -202,7 +202,10 @@ public final class EtcdServer implements AutoCloseable {
         cluster.announce(url);
         String warning = store.isStackChosen() ? configurationWarning(group) : "";
         if (!warning.isEmpty() && !warning.equals(lastWarning)) {
-            LOG.warn("group={} guarantees less than etcd clients expect: {}; see docs/reference/etcd.md", group.name(), warning);
+            LOG.warn(
+                    "group={} guarantees less than etcd clients expect: {}; see docs/reference/etcd.md",
+                    group.name(),
+                    warning);
         }
         lastWarning = warning;
         secondsWithoutMajority = store.awaitsFirstMajority() ? secondsWithoutMajority + 1 : 0;

@@ -194,10 +194,7 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
                 channel.config().setAutoRead(!waits);
                 if (waits) {
                     var unused = channel.eventLoop()
-                            .schedule(
-                                    () -> handOverWhenJoined(context),
-                                    Store.JOIN_POLL_MILLIS,
-                                    TimeUnit.MILLISECONDS);
+                            .schedule(() -> handOverWhenJoined(context), Store.JOIN_POLL_MILLIS, TimeUnit.MILLISECONDS);
                 } else {
                     handOver(context);
                 }

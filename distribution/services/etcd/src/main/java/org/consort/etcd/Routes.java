@@ -55,7 +55,8 @@ final class Routes {
     /** Calls without permissions, logins among them, have their own limits, which are this many times smaller. */
     private static final int ANONYMOUS_FRACTION = 16;
 
-    private static final String MEMBERSHIP = "a node joins or leaves when it is started or stopped; see docs/reference/etcd.md";
+    private static final String MEMBERSHIP =
+            "a node joins or leaves when it is started or stopped; see docs/reference/etcd.md";
     private static final EmptyRequest EMPTY = EmptyRequest.getDefaultInstance();
 
     private final Store store;

@@ -47,8 +47,8 @@ public final class ApproximateAgreement {
     /** Returns a description of the first violation, or empty if there is none. */
     public Optional<String> violation() {
         return maxEnd - minEnd > epsilon
-                ? Optional.of("the final values range from " + minEnd + " to " + maxEnd + ", more than " + epsilon
-                        + " apart")
+                ? Optional.of(
+                        "the final values range from " + minEnd + " to " + maxEnd + ", more than " + epsilon + " apart")
                 : outside;
     }
 }

@@ -59,9 +59,12 @@ public final class WatchCompleteness {
     public Optional<String> violation() {
         for (Listener listener : listeners) {
             for (Notification notification : listener.all) {
-                String other = notification.what().isEmpty() ? null : writesByRevision.putIfAbsent(notification.from(), notification.what());
+                String other = notification.what().isEmpty()
+                        ? null
+                        : writesByRevision.putIfAbsent(notification.from(), notification.what());
                 if (other != null && !other.equals(notification.what())) {
-                    return Optional.of(listener.name + " was notified of " + notification + ", but the change was " + other);
+                    return Optional.of(
+                            listener.name + " was notified of " + notification + ", but the change was " + other);
                 }
             }
         }

@@ -265,7 +265,8 @@ final class SimNode {
         long asked = sim.context().clock.nowNanos();
         sim.note(new Event.Asked(self, token));
         if (readRandom.chance(0.5)) {
-            Outcome.of(group.readPoint()).thenAccept(outcome -> onReadOutcome(self, token, timed(true, asked, outcome)));
+            Outcome.of(group.readPoint())
+                    .thenAccept(outcome -> onReadOutcome(self, token, timed(true, asked, outcome)));
         } else {
             recorder().context().readPoint(outcome -> onReadOutcome(self, token, timed(true, asked, outcome)));
         }

@@ -52,7 +52,10 @@ public record GroupContext(
     /** How a member with this identity opens its channels. */
     public ChannelRequest channelRequest(MemberId self) {
         return new ChannelRequest(
-                requestedSettings.name(), self, FRAME_LIMIT_BYTES, settings.timing().heartbeatNanos());
+                requestedSettings.name(),
+                self,
+                FRAME_LIMIT_BYTES,
+                settings.timing().heartbeatNanos());
     }
 
     /** Names and wire versions of the protocols here. */

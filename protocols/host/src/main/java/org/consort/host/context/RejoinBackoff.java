@@ -46,7 +46,8 @@ public final class RejoinBackoff {
     /** A member of this name is in the view. */
     public void recordReturn(String name, long nowNanos) {
         failures.computeIfPresent(
-                name, (same, last) -> new Failure(last.times(), last.atNanos(), Math.min(last.returnNanos(), nowNanos)));
+                name,
+                (same, last) -> new Failure(last.times(), last.atNanos(), Math.min(last.returnNanos(), nowNanos)));
     }
 
     private int stablePeriods(Failure failure, long nowNanos) {

@@ -180,8 +180,7 @@ public final class GroupMessenger implements Messenger {
             throw new IllegalArgumentException("invalid timeout " + timeout + ": it must be positive");
         }
         return asMember((direct, sessions) -> {
-            long deadlineNanos =
-                    direct.now() + (timeout.compareTo(MAX_TIMEOUT) < 0 ? timeout : MAX_TIMEOUT).toNanos();
+            long deadlineNanos = direct.now() + (timeout.compareTo(MAX_TIMEOUT) < 0 ? timeout : MAX_TIMEOUT).toNanos();
             return how.apply(
                     sessions,
                     member -> call(sessions, member, session -> session.ask(subjectBytes, payload, deadlineNanos)));

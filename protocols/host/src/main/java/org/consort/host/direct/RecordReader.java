@@ -88,7 +88,9 @@ final class RecordReader {
         int length = fields.getInt(0, Integer.MAX_VALUE);
         long id = fields.getCounter();
         Received bare = new Received(TYPES.get(ordinal), id, fields.getRawText(subjectBytes), length, null);
-        current = shouldBuffer.test(bare) ? new Received(bare.type(), id, bare.subject(), length, allocate(length)) : bare;
+        current = shouldBuffer.test(bare)
+                ? new Received(bare.type(), id, bare.subject(), length, allocate(length))
+                : bare;
         filled = 0;
     }
 

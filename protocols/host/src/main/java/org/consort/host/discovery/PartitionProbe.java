@@ -1,19 +1,19 @@
 package org.consort.host.discovery;
 
 import java.util.HashMap;
-import java.util.Map;
-import java.util.List;
-import java.util.Set;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.context.MembershipListener;
 import org.consort.host.network.NetworkPath;
-import org.consort.host.peers.Peers;
-import org.consort.host.peers.NetworkPaths;
-import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.network.TransportAddress;
+import org.consort.host.peers.NetworkPaths;
+import org.consort.host.peers.Peers;
 
 /** Dials the seeds and the lost members from time to time, so that a member meets the other side of a partition. Group's thread. */
 public final class PartitionProbe implements MembershipListener {
@@ -60,7 +60,7 @@ public final class PartitionProbe implements MembershipListener {
         if (nowNanos < nextProbeNanos || context.phase() != Phase.MEMBER) {
             return;
         }
-        
+
         lost.values().removeIf(until -> until <= nowNanos);
         nextProbeNanos = nowNanos + (lost.isEmpty() ? PROBE_FACTOR : 1) * suspicionNanos;
         Set<String> addresses = new LinkedHashSet<>(search.discovery().addresses());
@@ -87,5 +87,4 @@ public final class PartitionProbe implements MembershipListener {
         }
         peers.lease(id, path, address, nowNanos + 2 * suspicionNanos);
     }
-
 }

@@ -1,11 +1,11 @@
 package org.consort.host.epochs;
 
-import org.consort.host.modules.ResolvedStack;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.host.modules.ResolvedStack;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.storage.EpochLog;
 import org.consort.spi.Frame;

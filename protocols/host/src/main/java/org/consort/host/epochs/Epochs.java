@@ -1,7 +1,5 @@
 package org.consort.host.epochs;
 
-import org.consort.host.modules.ResolvedStack;
-import org.consort.host.network.FrameOrigin;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,6 +13,8 @@ import org.consort.View;
 import org.consort.host.modules.GuardedProtocol;
 import org.consort.host.modules.ProtocolGuard;
 import org.consort.host.modules.ProtocolStandIn;
+import org.consort.host.modules.ResolvedStack;
+import org.consort.host.network.FrameOrigin;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.runtime.InvariantViolation;
 import org.consort.host.storage.EpochLog;

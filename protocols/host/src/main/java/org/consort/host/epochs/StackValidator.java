@@ -1,6 +1,5 @@
 package org.consort.host.epochs;
 
-import org.consort.host.modules.ResolvedStack;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,6 +10,7 @@ import org.consort.host.context.GroupStatus.ProtocolFailure;
 import org.consort.host.context.MemberContext;
 import org.consort.host.modules.GroupModules;
 import org.consort.host.modules.ProtocolStandIn;
+import org.consort.host.modules.ResolvedStack;
 import org.consort.host.network.NetworkPath;
 import org.consort.spi.NameSuggestions;
 import org.consort.spi.Settings;

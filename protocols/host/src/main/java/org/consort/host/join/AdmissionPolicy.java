@@ -1,7 +1,5 @@
 package org.consort.host.join;
 
-import org.consort.host.membership.PeerSummary;
-import org.consort.host.membership.PeerLinks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +9,8 @@ import org.consort.View;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MembershipListener;
 import org.consort.host.context.RejoinBackoff;
-
+import org.consort.host.membership.PeerLinks;
+import org.consort.host.membership.PeerSummary;
 import org.consort.host.policy.RecoveryPolicy;
 import org.consort.host.state.GroupState;
 import org.consort.host.wire.JoinRequest;
@@ -28,14 +27,14 @@ public final class AdmissionPolicy implements MembershipListener {
     private final MemberContext context;
     private final GroupState state;
     private final PeerLinks peers;
-    
+
     private final RejoinBackoff backoff;
 
     public AdmissionPolicy(MemberContext context, GroupState state, PeerLinks peers) {
         this.context = context;
         this.state = state;
         this.peers = peers;
-        
+
         this.backoff = context.settings().rejoinBackoff();
     }
 
@@ -110,7 +109,7 @@ public final class AdmissionPolicy implements MembershipListener {
         if (holder.id().equals(context.self())) {
             return true;
         }
-        
+
         boolean sameAddress = holder.addresses().equals(request.joiner().addresses());
         return peers.find(holder.id()).filter(PeerSummary::isAlive).isPresent() && !sameAddress;
     }

@@ -1,6 +1,5 @@
 package org.consort.host.join;
 
-import org.consort.host.membership.PeerLinks;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -20,13 +19,14 @@ import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.discovery.GroupSearch;
 import org.consort.host.discovery.Seeds.Seed;
 import org.consort.host.discovery.Seeds.Status;
-import org.consort.host.network.EarlyFrames;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.log.LocalSnapshot;
 import org.consort.host.membership.CrashReports;
 import org.consort.host.membership.Membership;
+import org.consort.host.membership.PeerLinks;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.models.MemberModels;
+import org.consort.host.network.EarlyFrames;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.network.TransportAddress;
 import org.consort.host.policy.RecoveryPolicy;

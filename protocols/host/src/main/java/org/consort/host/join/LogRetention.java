@@ -1,7 +1,5 @@
 package org.consort.host.join;
 
-import org.consort.host.membership.PeerSummary;
-import org.consort.host.membership.PeerLinks;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -12,6 +10,8 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MembershipListener;
+import org.consort.host.membership.PeerLinks;
+import org.consort.host.membership.PeerSummary;
 import org.consort.host.state.GroupState;
 import org.consort.host.transfer.RecentLog;
 import org.consort.host.wire.CrashReport;
@@ -149,7 +149,8 @@ public final class LogRetention implements MembershipListener {
     private void removed(MemberId id, View view) {
         Replica replica = replicas.get(id.name());
         if (replica != null) {
-            CrashReport report = peers.find(id).flatMap(PeerSummary::crashReport).orElse(null);
+            CrashReport report =
+                    peers.find(id).flatMap(PeerSummary::crashReport).orElse(null);
             replica.removedIndex = view.index();
             replica.removedNanos = context.now();
             replica.retains = report != null && report.isRetained();

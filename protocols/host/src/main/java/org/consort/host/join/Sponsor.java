@@ -1,6 +1,5 @@
 package org.consort.host.join;
 
-import org.consort.host.membership.PeerLinks;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,6 +13,7 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.context.MembershipListener;
 import org.consort.host.membership.CrashReports;
+import org.consort.host.membership.PeerLinks;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.recovery.GroupRecovery;

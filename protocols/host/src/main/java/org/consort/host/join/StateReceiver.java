@@ -1,7 +1,5 @@
 package org.consort.host.join;
 
-import org.consort.host.membership.PeerSummary;
-import org.consort.host.membership.PeerLinks;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -14,13 +12,15 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.context.HostSettings;
 import org.consort.host.context.MemberContext;
-import org.consort.host.network.EarlyFrames;
-import org.consort.host.network.FrameOrigin;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.log.LocalSnapshot;
 import org.consort.host.log.StateMachineLookup;
+import org.consort.host.membership.PeerLinks;
+import org.consort.host.membership.PeerSummary;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.models.MemberModels;
+import org.consort.host.network.EarlyFrames;
+import org.consort.host.network.FrameOrigin;
 import org.consort.host.runtime.Callbacks;
 import org.consort.host.state.GroupState;
 import org.consort.host.transfer.Chunk;

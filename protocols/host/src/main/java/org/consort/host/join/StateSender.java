@@ -1,6 +1,5 @@
 package org.consort.host.join;
 
-import org.consort.host.membership.PeerLinks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -11,6 +10,7 @@ import org.consort.View;
 import org.consort.host.context.HostSettings;
 import org.consort.host.context.MemberContext;
 import org.consort.host.log.GroupSnapshot;
+import org.consort.host.membership.PeerLinks;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.runtime.Environment.TaskExecutor;
 import org.consort.host.state.GroupState;

@@ -1,6 +1,5 @@
 package org.consort.host.log;
 
-import java.util.Optional;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import org.consort.host.runtime.DataDirectory;
@@ -45,7 +45,7 @@ public final class LocalSnapshot {
     private final Map<String, ModelStandIn> standIns = new LinkedHashMap<>();
 
     private long memoryBytesEach;
-private volatile boolean isConsumed;
+    private volatile boolean isConsumed;
 
     /**
      * Creates a snapshot without models; {@link #take} has to follow.

@@ -1,10 +1,10 @@
 package org.consort.host.log;
 
 import java.io.IOException;
-import java.util.Optional;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.consort.View;
 import org.consort.host.runtime.InvariantViolation;
 import org.consort.spi.model.Entry;
@@ -27,7 +27,7 @@ public final class ModelStandIn implements StateMachine {
     }
 
     private final Optional<Snapshot> saved;
-private final Runnable overflow;
+    private final Runnable overflow;
     private final List<Event> events = new ArrayList<>();
     private long bytes;
     private boolean full;
@@ -95,7 +95,7 @@ private final Runnable overflow;
     /** Passes everything that was buffered to the machine, in order. */
     public void replay(StateMachine machine, ModelVersion version) {
         events.forEach(event -> event.to(machine, version));
-        }
+    }
 
     /** The state to which {@link #replay} applies. Writing it fails if events were lost. */
     Optional<Snapshot> saved() {

@@ -1,13 +1,13 @@
 package org.consort.host.member;
 
-import org.consort.host.membership.Heartbeats;
-import org.consort.host.discovery.PartitionProbe;
 import org.consort.MemberId;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.discovery.PartitionProbe;
 import org.consort.host.epochs.Epochs;
 import org.consort.host.join.Joiner;
 import org.consort.host.join.Sponsor;
+import org.consort.host.membership.Heartbeats;
 import org.consort.host.merge.PartitionMerge;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.peers.FrameSender;
@@ -33,8 +33,8 @@ final class LinkEvents {
     private final Joiner joiner;
     private final Sponsor sponsor;
     private final PartitionMerge merge;
-private final PartitionProbe probe;
-private final Heartbeats heartbeats;
+    private final PartitionProbe probe;
+    private final Heartbeats heartbeats;
     private final TransportBundleUpdate transportUpdate;
 
     LinkEvents(
@@ -44,7 +44,9 @@ private final Heartbeats heartbeats;
             Epochs epochs,
             Joiner joiner,
             Sponsor sponsor,
-            PartitionMerge merge, PartitionProbe probe, Heartbeats heartbeats,
+            PartitionMerge merge,
+            PartitionProbe probe,
+            Heartbeats heartbeats,
             TransportBundleUpdate transportUpdate) {
         this.context = context;
         this.peers = peers;
@@ -53,8 +55,8 @@ private final Heartbeats heartbeats;
         this.joiner = joiner;
         this.sponsor = sponsor;
         this.merge = merge;
-this.probe = probe;
-this.heartbeats = heartbeats;
+        this.probe = probe;
+        this.heartbeats = heartbeats;
         this.transportUpdate = transportUpdate;
     }
 

@@ -1,7 +1,5 @@
 package org.consort.host.member;
 
-import org.consort.host.discovery.PartitionProbe;
-import org.consort.host.membership.PeerLinks;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -37,10 +35,9 @@ import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.direct.DirectMessages;
 import org.consort.host.discovery.GroupSearch;
+import org.consort.host.discovery.PartitionProbe;
 import org.consort.host.epochs.EpochListener;
 import org.consort.host.epochs.Epochs;
-import org.consort.host.membership.ProtocolDriver;
-import org.consort.host.modules.ResolvedStack;
 import org.consort.host.join.AdmissionPolicy;
 import org.consort.host.join.Joiner;
 import org.consort.host.join.LogRetention;
@@ -50,6 +47,8 @@ import org.consort.host.log.LogApplier;
 import org.consort.host.membership.CrashReports;
 import org.consort.host.membership.Heartbeats;
 import org.consort.host.membership.Membership;
+import org.consort.host.membership.PeerLinks;
+import org.consort.host.membership.ProtocolDriver;
 import org.consort.host.membership.VoterChanges;
 import org.consort.host.merge.DivergenceRecorder;
 import org.consort.host.merge.PartitionMerge;
@@ -58,6 +57,7 @@ import org.consort.host.metrics.PauseMeter;
 import org.consort.host.models.GroupModels;
 import org.consort.host.models.MemberModels;
 import org.consort.host.modules.InstalledProtocol;
+import org.consort.host.modules.ResolvedStack;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.network.TransportAddress;
 import org.consort.host.ordering.Backpressure;
@@ -184,7 +184,7 @@ public final class LocalMember {
     private final LogRetention retention;
     private final Sponsor sponsor;
     private final PartitionMerge merge;
-private final PartitionProbe probe;
+    private final PartitionProbe probe;
     private final DivergenceRecorder divergenceRecorder;
     private final VoterChanges voterChanges;
     private final StackChange stackChange;
@@ -260,18 +260,17 @@ private final PartitionProbe probe;
         membership = new Membership(context, state, applier, epochs, driver, peers, submissions);
         heartbeats = new Heartbeats(context, state, peers, sender, detector, storage);
         crashReports = new CrashReports(context, state, peers, sender, epochs, search::seek, storage);
-PeerLinks peerLinks = new PeerLinks(peers, sender);
+        PeerLinks peerLinks = new PeerLinks(peers, sender);
         TransportRedirect redirect = new TransportRedirect(context, state, this::hasSponsor);
         recovery = new GroupRecovery(context, state, membership, models, storage, peerLinks, search::learn, redirect);
         remainingCopies = new RemainingCopies(context, state, peerLinks, upcalls);
-        joiner =
-                new Joiner(context, state, membership, models, peerLinks, search, recovery, crashReports, redirect);
+        joiner = new Joiner(context, state, membership, models, peerLinks, search, recovery, crashReports, redirect);
         admission = new AdmissionPolicy(context, state, peerLinks);
         retention = new LogRetention(context, state, peerLinks);
         sponsor = new Sponsor(
                 context, state, peerLinks, retention, admission, joiner, recovery, crashReports, remainingCopies);
         merge = new PartitionMerge(context, state, heartbeats::ownSide);
-probe = new PartitionProbe(context, peers, paths, search);
+        probe = new PartitionProbe(context, peers, paths, search);
         divergenceRecorder = new DivergenceRecorder(context, state, peerLinks, divergence);
 
         // Changes of the voters, of the stack and of its bundles.
@@ -311,7 +310,8 @@ probe = new PartitionProbe(context, peers, paths, search);
                 crashReports,
                 remainingCopies,
                 modelUpdates);
-        links = new LinkEvents(context, peers, sender, epochs, joiner, sponsor, merge, probe, heartbeats, transportUpdate);
+        links = new LinkEvents(
+                context, peers, sender, epochs, joiner, sponsor, merge, probe, heartbeats, transportUpdate);
         frames = new FrameDispatcher(context, peers, driver, recovery, joiner);
         dutyCycle = new DutyCycle(context, new Cycle(), tickNanos);
 
@@ -370,7 +370,9 @@ probe = new PartitionProbe(context, peers, paths, search);
         frames.fromPeer(FrameKind.FAILURE, (from, in, now) -> statistics.onFailureReport(from, in.getText()));
         frames.fromPeer(FrameKind.VOTERS, voterChanges::heard);
         frames.fromPeer(FrameKind.FORCE, (from, in, now) -> forcedChange.heard(from, ForceFrame.read(in)));
-        frames.fromPeer(FrameKind.YIELD_ASK, (from, in, now) -> heartbeats.onYieldRequest(from, Heartbeat.read(in), merge::onYieldRequest, now));
+        frames.fromPeer(
+                FrameKind.YIELD_ASK,
+                (from, in, now) -> heartbeats.onYieldRequest(from, Heartbeat.read(in), merge::onYieldRequest, now));
         frames.fromPeer(FrameKind.YIELD_GRANT, (from, in, now) -> merge.onYieldGrant(from.id, in, now));
     }
 
@@ -599,8 +601,9 @@ probe = new PartitionProbe(context, peers, paths, search);
             state.retained().retainAgain(state);
         }
         if (context.phase() == Phase.MEMBER
-                && (!context.isEjected() || end == End.PROTOCOL_FAILED && !context.distrusted().get())
-&& (end == End.RENEWED || end == End.EXCLUDED || end == End.PROTOCOL_FAILED)) {
+                && (!context.isEjected()
+                        || end == End.PROTOCOL_FAILED && !context.distrusted().get())
+                && (end == End.RENEWED || end == End.EXCLUDED || end == End.PROTOCOL_FAILED)) {
             state.retained().retainAsFallback(state, protocolFailure.isPresent());
         }
         if (end == End.DIVERGED || end == End.EJECTED) {
@@ -655,7 +658,9 @@ probe = new PartitionProbe(context, peers, paths, search);
 
     /** A protocol's bug may strike all members at once, so the state has to outlive the member. */
     private End failed() {
-        if (hasSponsor() && applier.isApplying() && state.machines().missingModel().isPresent()) {
+        if (hasSponsor()
+                && applier.isApplying()
+                && state.machines().missingModel().isPresent()) {
             // The group has added a model during the transfer, and refuses this node until it has that too.
             return End.RENEWED;
         }
@@ -704,8 +709,8 @@ probe = new PartitionProbe(context, peers, paths, search);
         @Override
         public void afterBurst(long now) {
             if (merge.checkExclusion(now)) {
-heartbeats.approachMembers(now);
-}
+                heartbeats.approachMembers(now);
+            }
             reporter.checkStall();
         }
 
@@ -748,7 +753,7 @@ heartbeats.approachMembers(now);
                 backpressure.limitWrites(sponsor.writeLimit(now), storage.isLogTooLong(), now);
                 trimRecentLog(now);
                 merge.tick(now);
-probe.tick(now, !state.stalled().isEmpty());
+                probe.tick(now, !state.stalled().isEmpty());
                 votes.tick();
                 voterChanges.tick(now);
                 upgrade.tick();

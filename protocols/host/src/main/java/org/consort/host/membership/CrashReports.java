@@ -1,6 +1,5 @@
 package org.consort.host.membership;
 
-import java.util.function.Consumer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.consort.Member;
 import org.consort.MemberId;
@@ -20,7 +20,6 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.context.MembershipListener;
-
 import org.consort.host.epochs.Epochs;
 import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.Peer;
@@ -99,7 +98,7 @@ public final class CrashReports implements MembershipListener {
             Set<MemberId> leftOut, Set<MemberId> missing, LastView last, List<String> addresses, byte[] message) {}
 
     /** @param onAddress receives the addresses of former members that are found on disk */
-public CrashReports(
+    public CrashReports(
             MemberContext context,
             GroupState state,
             Peers peers,

@@ -70,16 +70,16 @@ public final class Heartbeats implements MembershipListener {
             // To a member, any frame is a sign of life. Other nodes need to know this member's view, and so does a
             // member now and then.
             boolean silent = nowNanos - peer.lastSentNanos() >= intervalNanos;
-            boolean unsaid =
-                    nowNanos - peer.lastHeartbeatNanos() >= (peer.isMember() ? MEMBER_INTERVAL_FACTOR : 1) * intervalNanos;
+            boolean unsaid = nowNanos - peer.lastHeartbeatNanos()
+                    >= (peer.isMember() ? MEMBER_INTERVAL_FACTOR : 1) * intervalNanos;
             if (peer.isOutboundUp() && (peer.isMember() && silent || unsaid)) {
                 peer.heartbeatSent(nowNanos);
                 if (peer.hasDeparted() || peer.isSuspected()) {
                     // It may have forgotten this member and closed its link to here. Without that link it can't answer.
                     approach(peer, nowNanos);
-} else {
-send(peer, nowNanos);
-}
+                } else {
+                    send(peer, nowNanos);
+                }
             }
         }
     }
@@ -120,7 +120,12 @@ send(peer, nowNanos);
             case NONE -> {}
             case HEARTBEAT -> send(peer, nowNanos);
             case ASK_TO_YIELD -> sender.send(peer.id, FrameKind.YIELD_ASK, to(peer).write(new ByteWriter()), nowNanos);
-            case GRANT_YIELD -> sender.send(peer.id, FrameKind.YIELD_GRANT, to(peer).write(new ByteWriter().putLong(theirs.line())), nowNanos);
+            case GRANT_YIELD ->
+                sender.send(
+                        peer.id,
+                        FrameKind.YIELD_GRANT,
+                        to(peer).write(new ByteWriter().putLong(theirs.line())),
+                        nowNanos);
             case SUSPECT -> detector.complain(peer.id, "it continued on another line without this member", nowNanos);
         }
     }
@@ -146,7 +151,8 @@ send(peer, nowNanos);
         }
         View view = state.view();
         long theirs = peer.viewLine() == view.line() ? peer.viewNumber() : 0;
-        return new Heartbeat(ownSide(), view.contains(peer.id), theirs, state.lineage().digestAt(theirs));
+        return new Heartbeat(
+                ownSide(), view.contains(peer.id), theirs, state.lineage().digestAt(theirs));
     }
 
     /** This member's state and its side of a possible partition, as its heartbeats report them. */

@@ -3,13 +3,13 @@ package org.consort.host.membership;
 import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.host.network.NetworkPath;
+import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
-import org.consort.host.peers.FrameSender;
+import org.consort.host.transfer.Chunk;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel;
-import org.consort.host.transfer.Chunk;
 
 /**
  * The other nodes, as joins, merges and recoveries see them. These read summaries, ask for links and send frames. They can't change a

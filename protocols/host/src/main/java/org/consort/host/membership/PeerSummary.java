@@ -11,9 +11,31 @@ import org.consort.host.wire.CrashReport;
  *
  * @param viewNumber of the last view that the node has reported; 0 if none
  */
-public record PeerSummary(MemberId id, NetworkPath path, boolean isMember, boolean isOutboundUp, boolean isInboundUp, boolean isGone, boolean isSuspected, boolean isAlive, long viewLine, long viewNumber, Optional<CrashReport> crashReport) {
+public record PeerSummary(
+        MemberId id,
+        NetworkPath path,
+        boolean isMember,
+        boolean isOutboundUp,
+        boolean isInboundUp,
+        boolean isGone,
+        boolean isSuspected,
+        boolean isAlive,
+        long viewLine,
+        long viewNumber,
+        Optional<CrashReport> crashReport) {
 
     static PeerSummary of(Peer peer) {
-        return new PeerSummary(peer.id, peer.path(), peer.isMember(), peer.isOutboundUp(), peer.isInboundUp(), peer.isGone(), peer.isSuspected(), peer.isAlive(), peer.viewLine(), peer.viewNumber(), Optional.ofNullable(peer.crashReport()));
+        return new PeerSummary(
+                peer.id,
+                peer.path(),
+                peer.isMember(),
+                peer.isOutboundUp(),
+                peer.isInboundUp(),
+                peer.isGone(),
+                peer.isSuspected(),
+                peer.isAlive(),
+                peer.viewLine(),
+                peer.viewNumber(),
+                Optional.ofNullable(peer.crashReport()));
     }
 }

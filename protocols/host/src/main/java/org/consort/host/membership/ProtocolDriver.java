@@ -1,8 +1,5 @@
 package org.consort.host.membership;
 
-import org.consort.host.epochs.Epochs;
-import org.consort.host.network.EarlyFrames;
-import org.consort.host.network.FrameOrigin;
 import java.util.List;
 import java.util.Optional;
 import org.consort.Delivery;
@@ -11,8 +8,11 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.context.MembershipListener;
+import org.consort.host.epochs.Epochs;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.modules.ProtocolStandIn;
+import org.consort.host.network.EarlyFrames;
+import org.consort.host.network.FrameOrigin;
 import org.consort.host.peers.FailureDetector;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peer.Fact;

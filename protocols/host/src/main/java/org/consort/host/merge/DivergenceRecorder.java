@@ -1,6 +1,5 @@
 package org.consort.host.merge;
 
-import org.consort.host.membership.PeerLinks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,6 +10,7 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MembershipListener;
 import org.consort.host.log.GroupSnapshot;
+import org.consort.host.membership.PeerLinks;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.state.GroupState;
 import org.consort.host.storage.DivergenceLog;

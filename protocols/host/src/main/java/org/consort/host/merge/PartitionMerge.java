@@ -1,35 +1,27 @@
 package org.consort.host.merge;
 
-import org.consort.host.membership.PeerSummary;
-import org.consort.host.membership.Heartbeats.Reply;
-import org.consort.host.wire.StateCopy;
-import java.util.function.Supplier;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.consort.MemberId;
-import org.consort.View;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
-import org.consort.host.context.MembershipListener;
 import org.consort.host.log.Lineage;
-import org.consort.host.membership.Heartbeats;
-import org.consort.host.network.NetworkPath;
-import org.consort.host.network.TransportAddress;
+import org.consort.host.membership.Heartbeats.Reply;
+import org.consort.host.membership.PeerSummary;
 import org.consort.host.policy.RecoveryPolicy;
 import org.consort.host.policy.RecoveryPolicy.Action;
 import org.consort.host.policy.RecoveryPolicy.Decision;
 import org.consort.host.state.GroupState;
-import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.Heartbeat;
+import org.consort.host.wire.StateCopy;
 import org.consort.host.wire.StateCopy.Kind;
 import org.consort.spi.ByteReader;
-import org.consort.spi.ByteWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,14 +30,14 @@ import org.slf4j.LoggerFactory;
  * that does not prevail yields, after asking. A member that allows it promises not to yield to the asker's line, so that the two sides
  * can't both vanish. Group's thread.
  */
-public final class PartitionMerge  {
+public final class PartitionMerge {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionMerge.class);
     /** For how many suspicion timeouts a warning lasts. The seeds are probed twice in that time. */
-private static final long WARNING_FACTOR = 20;
+    private static final long WARNING_FACTOR = 20;
 
     private static final long PROMISE_FACTOR = 5;
-    
+
     /** How many other groups and sides it can deal with at once. */
     private static final int GROUP_LIMIT = 256;
 
@@ -55,7 +47,7 @@ private static final long WARNING_FACTOR = 20;
     private final long suspicionNanos;
     private final Map<Long, Long> promises = new HashMap<>();
     private final Set<Long> warnedOf = new HashSet<>();
-    
+
     private long approachDueNanos;
     private String warning = "";
     private String denial = "";
@@ -69,7 +61,6 @@ private static final long WARNING_FACTOR = 20;
         this.state = state;
         this.ownSide = ownSide;
         this.suspicionNanos = context.settings().timing().suspicionNanos();
-        
     }
 
     /** Decides on the reply to a member's heartbeat. */
@@ -139,9 +130,9 @@ private static final long WARNING_FACTOR = 20;
         // A member that is leaving knows this already. It ends when the protocol says that all remaining members
         // know it, too.
         return context.isLeaving() ? Reply.NONE : Reply.ASK_TO_YIELD;
-}
+    }
 
-/** Another line, or another side of this one. */
+    /** Another line, or another side of this one. */
     private Reply meet(PeerSummary from, Heartbeat theirs, long nowNanos) {
         boolean forced = RecoveryPolicy.isSuperseded(state.describe(), theirs.copy());
         if (from.isMember() && !forced && state.forceable().isEmpty()) {
@@ -153,9 +144,9 @@ private static final long WARNING_FACTOR = 20;
         if (decision.action() == Action.REFUSE) {
             warn(decision.why());
             logOtherGroup(from.id(), theirs);
-return Reply.NONE;
-}
-return decision.yields() && !promised(side(theirs), nowNanos) ? Reply.ASK_TO_YIELD : Reply.NONE;
+            return Reply.NONE;
+        }
+        return decision.yields() && !promised(side(theirs), nowNanos) ? Reply.ASK_TO_YIELD : Reply.NONE;
     }
 
     /** Names a side: its line, or if that is this member's own, the line and the oldest member. */
@@ -169,7 +160,7 @@ return decision.yields() && !promised(side(theirs), nowNanos) ? Reply.ASK_TO_YIE
         return RecoveryPolicy.decide(ownSide.get(), from.name(), theirs.copy());
     }
 
-    private boolean prevails( Heartbeat theirs) {
+    private boolean prevails(Heartbeat theirs) {
         return RecoveryPolicy.prevails(ownSide.get(), theirs.copy());
     }
 
@@ -233,7 +224,7 @@ return decision.yields() && !promised(side(theirs), nowNanos) ? Reply.ASK_TO_YIE
                     || isExcluded && state.stalled().isEmpty()) {
                 return Reply.NONE;
             }
-        } else if (!isExcluded && promises.size() < GROUP_LIMIT && prevails( theirs)) {
+        } else if (!isExcluded && promises.size() < GROUP_LIMIT && prevails(theirs)) {
             promises.put(side(theirs), nowNanos + PROMISE_FACTOR * suspicionNanos);
         } else {
             return Reply.NONE;
@@ -265,7 +256,7 @@ return decision.yields() && !promised(side(theirs), nowNanos) ? Reply.ASK_TO_YIE
         }
         // An excluded member can't continue anyway.
         boolean yields = state.excluded().isPresent()
-                ? !prevails( theirs)
+                ? !prevails(theirs)
                 : decide(from, theirs).yields();
         if (!yields || promised(side(theirs), nowNanos)) {
             return;
@@ -305,8 +296,6 @@ return decision.yields() && !promised(side(theirs), nowNanos) ? Reply.ASK_TO_YIE
         }
     }
 
-    
-
     /**
      * Ends this member if the protocol has excluded it while it leaves. Otherwise it keeps its state until it meets a member that has
      * the group's: the message that excluded this one may have been the last one of members that have died since.
@@ -329,8 +318,8 @@ return decision.yields() && !promised(side(theirs), nowNanos) ? Reply.ASK_TO_YIE
             state.stalled(state.excluded().get()
                     + ", and this member retains its state until it finds a member that has the group's state");
         }
-    return isDue;
-}
+        return isDue;
+    }
 
     private boolean promised(long line, long nowNanos) {
         return promises.getOrDefault(line, Long.MIN_VALUE) > nowNanos;

@@ -1,6 +1,5 @@
 package org.consort.host.models;
 
-import org.consort.host.log.ModelStandIn;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import org.consort.Group;
+import org.consort.host.log.ModelStandIn;
 import org.consort.host.log.StateMachineLookup;
 import org.consort.host.wire.ModuleVersion;
 import org.consort.spi.Settings;
@@ -135,7 +135,9 @@ public final class GroupModels {
             StateMachineContext context = contexts.apply(slot.number(), slot.target());
             slot.model()
                     .map(model -> model.machine(context))
-                    .or(() -> slot.isEnabled() ? Optional.of(new ModelStandIn(Optional.empty(), () -> {})) : Optional.empty())
+                    .or(() -> slot.isEnabled()
+                            ? Optional.of(new ModelStandIn(Optional.empty(), () -> {}))
+                            : Optional.empty())
                     .ifPresent(machine -> machines.add(slot.with(machine)));
         }
         return new StateMachineLookup(machines);

@@ -93,8 +93,8 @@ public final class NetworkPaths {
 
     /** Parses an address, at the security level that this member is on: it knows its group at no other. */
     public TransportAddress address(String written) {
-        TransportAddress address =
-                TransportAddress.parse(written, context.group().requestedSettings().transport());
+        TransportAddress address = TransportAddress.parse(
+                written, context.group().requestedSettings().transport());
         return new TransportAddress(
                 SecurityLevel.path(
                         SecurityLevel.transport(address.transport()), SecurityLevel.security(main.transport)),

@@ -87,8 +87,6 @@ public final class Peers {
         return peer != null && peer.path() == path;
     }
 
-    
-
     /** Stays connected to a node over this path; a member of the view keeps its current path. */
     public Peer lease(MemberId id, NetworkPath path, String address, long untilNanos) {
         Peer known = find(id);

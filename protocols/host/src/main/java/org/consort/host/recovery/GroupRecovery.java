@@ -1,12 +1,11 @@
 package org.consort.host.recovery;
 
-import org.consort.host.membership.PeerLinks;
-import java.util.function.Consumer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
@@ -19,13 +18,13 @@ import org.consort.host.context.LogExtent;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
-
-import org.consort.host.network.FrameOrigin;
-import org.consort.host.modules.ResolvedStack;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.membership.Membership;
+import org.consort.host.membership.PeerLinks;
 import org.consort.host.models.MemberModels;
 import org.consort.host.modules.ProtocolStandIn;
+import org.consort.host.modules.ResolvedStack;
+import org.consort.host.network.FrameOrigin;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.network.TransportAddress;
 import org.consort.host.policy.RecoveryPolicy;
@@ -128,7 +127,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     private long nextAnnouncementNanos = Long.MIN_VALUE;
 
     /** @param onAddress receives the addresses of former members that are found on disk */
-public GroupRecovery(
+    public GroupRecovery(
             MemberContext context,
             GroupState state,
             Membership membership,
@@ -252,8 +251,7 @@ public GroupRecovery(
     /** @param runs false for a machine that does nothing */
     private RecoveringEpoch create(boolean runs) {
         ResolvedStack stack = state.stack();
-        RecoveringEpoch recovering =
-                new RecoveringEpoch(context, peers, this, state.epoch(), hasProtocolFailed());
+        RecoveringEpoch recovering = new RecoveringEpoch(context, peers, this, state.epoch(), hasProtocolFailed());
         MemberId voter = new MemberId(context.self().name(), context.voterId().disk());
         recovering.setMachine(
                 runs

@@ -1,13 +1,13 @@
 package org.consort.host.recovery;
 
-import org.consort.host.membership.PeerSummary;
-import org.consort.host.membership.PeerLinks;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.context.MemberContext;
+import org.consort.host.membership.PeerLinks;
+import org.consort.host.membership.PeerSummary;
 import org.consort.host.modules.ProtocolStandIn;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.storage.EpochLog;
@@ -61,8 +61,7 @@ final class RecoveringEpoch implements ProtocolContext {
     private @Nullable EpochLog epochLog;
 
     /** @param isReadOnly whether the machine only reads its log, and takes no part in the recovery, because its protocol has failed */
-    RecoveringEpoch(
-            MemberContext context, PeerLinks peers, Owner owner, long epoch, boolean isReadOnly) {
+    RecoveringEpoch(MemberContext context, PeerLinks peers, Owner owner, long epoch, boolean isReadOnly) {
         this.context = context;
         this.peers = peers;
         this.owner = owner;
@@ -141,7 +140,10 @@ final class RecoveringEpoch implements ProtocolContext {
             if (one.getValue().equals(context.self())) {
                 continue;
             }
-            NetworkPath over = peers.find(one.getValue()).filter(PeerSummary::isOutboundUp).map(PeerSummary::path).orElse(null);
+            NetworkPath over = peers.find(one.getValue())
+                    .filter(PeerSummary::isOutboundUp)
+                    .map(PeerSummary::path)
+                    .orElse(null);
             NetworkPath before = reportedLinks.get(one.getValue());
             if (before != null && before != over) {
                 reportedLinks.remove(one.getValue());

@@ -1,7 +1,5 @@
 package org.consort.host.recovery;
 
-import org.consort.host.membership.PeerSummary;
-import org.consort.host.membership.PeerLinks;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -16,6 +14,8 @@ import org.consort.View;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.membership.PeerLinks;
+import org.consort.host.membership.PeerSummary;
 import org.consort.host.policy.RecoveryPolicy;
 import org.consort.host.policy.RecoveryPolicy.Action;
 import org.consort.host.policy.RecoveryPolicy.Decision;
@@ -244,6 +244,8 @@ public final class RemainingCopies {
 
     /** The number of the view that a member is in, as far as it has reported. */
     private long viewNumber(Member member) {
-        return peers.find(member.id()).map(PeerSummary::viewNumber).orElse(state.view().number());
+        return peers.find(member.id())
+                .map(PeerSummary::viewNumber)
+                .orElse(state.view().number());
     }
 }

@@ -17,7 +17,6 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.epochs.Epochs;
-import org.consort.host.modules.ResolvedStack;
 import org.consort.host.epochs.StackValidator;
 import org.consort.host.epochs.StackVote;
 import org.consort.host.log.GroupSnapshot;
@@ -29,6 +28,7 @@ import org.consort.host.log.SubmissionIds;
 import org.consort.host.log.VersionLevels;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.modules.MissingProtocol;
+import org.consort.host.modules.ResolvedStack;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.peers.NetworkPaths;
 import org.consort.host.storage.LogStorage;
@@ -99,8 +99,8 @@ public final class GroupState implements GroupSnapshot.Source {
         this.validator = new StackValidator(context);
         this.transport = mainPath().transport;
         String configured = context.group().requestedSettings().protocol();
-        Settings settings =
-                new Settings("group " + context.name(), context.group().requestedSettings().settings());
+        Settings settings = new Settings(
+                "group " + context.name(), context.group().requestedSettings().settings());
         this.stack = stackOf(
                         new ProtocolStack(configured, settings.under(configured).values()))
                 .orElse(new ResolvedStack(MissingProtocol.INSTANCE, settings, mainPath()));
@@ -375,7 +375,10 @@ public final class GroupState implements GroupSnapshot.Source {
 
     /** Like {@link #adopt}, for machines that were restored from the retained state. */
     public Optional<String> adoptRetained(GroupSnapshot.Head head) {
-        return machines().check(VersionLevels.of(head)).or(() -> retained.replayBuffered(machines())).or(() -> adopt(head));
+        return machines()
+                .check(VersionLevels.of(head))
+                .or(() -> retained.replayBuffered(machines()))
+                .or(() -> adopt(head));
     }
 
     /** Applies a block that was ordered before this node became a member. Returns the reason if this node can't follow from there. */

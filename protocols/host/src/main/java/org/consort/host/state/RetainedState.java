@@ -99,7 +99,7 @@ public final class RetainedState {
      * @param nextLine of the group that the node joins next, if all goes well. If that is another one than now, the member itself saves what only it has
      */
     public void retain(GroupState of, long nextLine) {
-        if (of.findView().isEmpty() ) {
+        if (of.findView().isEmpty()) {
             return;
         }
         if (!of.isDurable()) {
@@ -360,7 +360,11 @@ public final class RetainedState {
             from.writeTo(to);
             host.status().diverged(to, entries);
             if (!from.outdatedModels().isEmpty()) {
-                LOG.error("CONSORT-H205 group={} {} lacks the last entries of the models {}, whose bundles were missing", host.requestedSettings().name(), to, from.outdatedModels());
+                LOG.error(
+                        "CONSORT-H205 group={} {} lacks the last entries of the models {}, whose bundles were missing",
+                        host.requestedSettings().name(),
+                        to,
+                        from.outdatedModels());
             }
         } catch (IOException e) {
             LOG.error(

@@ -1,9 +1,9 @@
 package org.consort.host.update;
 
-import java.io.OutputStream;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,12 +15,12 @@ import org.consort.Outcome;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.log.ModelStandIn;
 import org.consort.host.log.ModelVersion;
 import org.consort.host.log.StateMachineLookup;
 import org.consort.host.models.MemberModels;
 import org.consort.host.models.ModelContext;
 import org.consort.host.models.ModelSlot;
-import org.consort.host.log.ModelStandIn;
 import org.consort.host.state.GroupState;
 import org.consort.host.submission.SubmissionQueue;
 import org.consort.host.transfer.Spool;
@@ -150,7 +150,9 @@ public final class ModelBundleUpdates {
 
     private void postpone(ModelSlot slot) {
         String why = "too many entries arrived for model '" + slot.name() + "', which has not started";
-        postponed.put(slot.name(), new ModelStandIn(Optional.empty(), () -> context.execute(() -> context.eject(context.self(), why))));
+        postponed.put(
+                slot.name(),
+                new ModelStandIn(Optional.empty(), () -> context.execute(() -> context.eject(context.self(), why))));
         discard(slot);
         context.execute(context::statusChanged);
     }
@@ -311,7 +313,8 @@ public final class ModelBundleUpdates {
 
     private void save(Update update, StateMachine machine) {
         Snapshot snapshot = machine.snapshot();
-        ModelStandIn standIn = new ModelStandIn(Optional.of(update::copyStateTo), 
+        ModelStandIn standIn = new ModelStandIn(
+                Optional.of(update::copyStateTo),
                 () -> context.execute(() -> eject(update, "too many entries arrived for it in the meantime")));
         update.old = machine;
         standIn.levelChanged(state.levels().level(update.slot.name()));
@@ -334,7 +337,7 @@ public final class ModelBundleUpdates {
     private static Optional<String> write(Snapshot snapshot, Update update) {
         try (snapshot) {
             snapshot.writeTo(update.state.output());
-update.isSaved = true;
+            update.isSaved = true;
             return Optional.empty();
         } catch (IOException | RuntimeException | Error e) {
             LOG.error("CONSORT-H603 model={} its state can't be saved", update.slot.name(), e);

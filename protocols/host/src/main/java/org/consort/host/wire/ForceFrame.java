@@ -48,10 +48,15 @@ public sealed interface ForceFrame {
     }
 
     /** To the member with the longest log: end the epoch with what you hold, and continue. */
-    record Go(long token, long line, boolean evenIfOrdering, boolean isAutomatic, ProtocolStack stack) implements ForceFrame {
+    record Go(long token, long line, boolean evenIfOrdering, boolean isAutomatic, ProtocolStack stack)
+            implements ForceFrame {
         @Override
         public ByteWriter write(ByteWriter out) {
-            out.putByte(3).putLong(token).putLong(line).putByte(evenIfOrdering ? 1 : 0).putByte(isAutomatic ? 1 : 0);
+            out.putByte(3)
+                    .putLong(token)
+                    .putLong(line)
+                    .putByte(evenIfOrdering ? 1 : 0)
+                    .putByte(isAutomatic ? 1 : 0);
             return writeStack(out, stack);
         }
     }

@@ -1,7 +1,5 @@
 package org.consort.host.epochs;
 
-import org.consort.host.modules.ResolvedStack;
-import org.consort.host.network.FrameOrigin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -18,8 +16,10 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.Sequencer;
 import org.consort.host.modules.ProtocolGuard;
+import org.consort.host.modules.ResolvedStack;
 import org.consort.host.network.CrossThreadChannel;
 import org.consort.host.network.CrossThreadHandler;
+import org.consort.host.network.FrameOrigin;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.network.NullChannel;
 import org.consort.spi.Frame;

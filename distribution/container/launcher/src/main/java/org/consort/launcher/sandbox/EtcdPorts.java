@@ -57,9 +57,10 @@ record EtcdPorts(List<Integer> ports) {
                     .getOrDefault("static.members", member.name())
                     .split("\\s*,\\s*", -1)) {
                 if (existing.stream().noneMatch(each -> each.name().equals(name))) {
-                    throw new IOException("the home " + member.home().resolveSibling(name)
-                            + " is missing. Put it back, or start the other nodes with"
-                            + " 'consort start --home DIR'; see \"A node never comes back\" in docs/operations/durable-groups.md");
+                    throw new IOException(
+                            "the home " + member.home().resolveSibling(name)
+                                    + " is missing. Put it back, or start the other nodes with"
+                                    + " 'consort start --home DIR'; see \"A node never comes back\" in docs/operations/durable-groups.md");
                 }
             }
         }

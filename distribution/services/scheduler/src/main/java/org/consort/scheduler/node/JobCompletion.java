@@ -22,7 +22,8 @@ final class JobCompletion implements WatchListener {
 
     @Override
     public void changed(long revision, List<RowEvent> events) {
-        completeIfFinished(events.get(events.size() - 1).row().flatMap(JobTable::version).map(VersionedJob::job));
+        completeIfFinished(
+                events.get(events.size() - 1).row().flatMap(JobTable::version).map(VersionedJob::job));
     }
 
     /** The watch has missed changes, so the row has to be read. */
