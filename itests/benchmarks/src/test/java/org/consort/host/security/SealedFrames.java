@@ -36,7 +36,6 @@ public class SealedFrames {
         encrypted = ends(SecurityLevel.Kind.ENCRYPTED);
         authenticated = ends(SecurityLevel.Kind.AUTHENTICATED);
         cipher = Cipher.getInstance("AES/GCM/NoPadding");
-        FrameCipher.warmUp();
     }
 
     private void pass(FrameCipher[] link) {

@@ -51,7 +51,7 @@ public final class GroupModules {
         security.refusal(path, transport).ifPresent(why -> {
             throw new IllegalArgumentException(why);
         });
-        security.warmUp(path);
+
         return replaceable(path, transport);
     }
 

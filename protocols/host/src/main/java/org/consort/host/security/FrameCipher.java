@@ -5,8 +5,6 @@ import java.nio.ByteOrder;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
@@ -30,10 +28,6 @@ final class FrameCipher {
      */
     static final long FRAMES_PER_KEY = 1L << 20;
 
-    private static final int WARM_UP_FRAMES = 15_000;
-    private static final int WARM_UP_FRAME_BYTES = 64;
-    private static final AtomicBoolean WARMED_UP = new AtomicBoolean();
-
     private SecretKeySpec key;
     private final Cipher cipher;
     private final boolean encrypts;
@@ -48,25 +42,6 @@ final class FrameCipher {
             this.cipher = Cipher.getInstance("AES/GCM/NoPadding");
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JVM has AES-GCM", e);
-        }
-    }
-
-    /**
-     * Seals and opens small frames until the JVM has compiled both to fast code: about 100 ms, once in a process. Large frames alone are too few for
-     * the compiler to notice, and are sealed seventy times slower until then.
-     */
-    static void warmUp() {
-        if (WARMED_UP.getAndSet(true)) {
-            return;
-        }
-        byte[] frame = new byte[WARM_UP_FRAME_BYTES + TAG_BYTES];
-        for (SecurityLevel.Kind kind : List.of(SecurityLevel.Kind.ENCRYPTED, SecurityLevel.Kind.AUTHENTICATED)) {
-            FrameCipher out = new FrameCipher(new byte[KeyExchange.KEY_BYTES], kind);
-            FrameCipher in = new FrameCipher(new byte[KeyExchange.KEY_BYTES], kind);
-            for (int i = 0; i < WARM_UP_FRAMES; i++) {
-                out.seal(frame, WARM_UP_FRAME_BYTES);
-                in.open(frame, frame.length);
-            }
         }
     }
 

@@ -98,13 +98,6 @@ public final class GroupSecurity {
                 named.settings());
     }
 
-    /** Makes the first protected path of a process fast. This takes a moment, so it must not run on a group's thread. */
-    public void warmUp(String path) {
-        if (SecurityLevel.of(path).kind() != Kind.NONE) {
-            FrameCipher.warmUp();
-        }
-    }
-
     /** A transport at the security level of a path. */
     public Transport over(Transport open, String path) {
         SecurityLevel level = SecurityLevel.of(path);
