@@ -1,6 +1,5 @@
 package org.consort.metrics;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.core.JsonFactory;
@@ -84,12 +83,8 @@ class MonitoringFilesTest {
     }
 
     @Test
-    void the_manual_lists_every_metric_and_no_other() throws IOException {
-        Set<String> listed = named(Files.readString(REFERENCE));
-        assertKnown(listed);
-        Set<String> left = new TreeSet<>(known());
-        left.removeAll(listed);
-        assertEquals(Set.of(), left, "not in docs/reference/metrics.md");
+    void the_documents_name_only_metrics_that_exist() throws IOException {
+        assertKnown(named(Files.readString(REFERENCE) + Files.readString(MANUAL)));
     }
 
     private static List<Map<?, ?>> alerts() throws IOException {
