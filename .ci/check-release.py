@@ -47,6 +47,10 @@ def check_module(name, file):
     if text(pom, "packaging") != "pom":
         for classifier, suffix in ("", ".class"), ("-sources", ".java"), ("-javadoc", "index.html"):
             check(has_entry(Path(base + classifier + ".jar"), suffix), f"{name}{classifier}.jar is missing or empty")
+    if name == "consort-api":
+        for classifier, page, other in ("-javadoc", "Group", "Protocol"), ("-spi-javadoc", "Protocol", "Group"):
+            jar = Path(base + classifier + ".jar")
+            check(has_entry(jar, f"/{page}.html") and not has_entry(jar, f"/{other}.html"), f"{jar.name} has the wrong packages")
 
 
 files = [file for file in Path(sys.argv[1]).rglob("*") if file.is_file() and file.suffix not in (".asc", ".md5", ".sha1")]

@@ -11,6 +11,10 @@
   <name>Consort :: API</name>
   <description>The types that users of Consort and writers of its modules compile against</description>
 
+  <properties>
+    <spi.javadoc.phase>none</spi.javadoc.phase>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.osgi</groupId>
@@ -37,7 +41,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- 'mvn -pl api javadoc:javadoc' generates the Javadoc of all public APIs. -->
+        <!-- Two sites: javadoc:javadoc for applications, and javadoc:javadoc@spi for authors of modules. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
@@ -47,17 +51,35 @@
           <doclint>all,-missing</doclint>
           <failOnWarnings>true</failOnWarnings>
           <notimestamp>true</notimestamp>
-          <groups>
-            <group>
-              <title>For users</title>
-              <packages>org.consort:org.consort.collectives*:org.consort.control*:org.consort.database*:org.consort.equilibrium*:org.consort.memory*:org.consort.scheduler*:org.consort.service*</packages>
-            </group>
-            <group>
-              <title>For authors of protocols, transports and models</title>
-              <packages>org.consort.spi*</packages>
-            </group>
-          </groups>
+          <excludePackageNames>org.consort.spi:org.consort.spi.*:org.consort.internal</excludePackageNames>
         </configuration>
+        <executions>
+          <execution>
+            <id>spi</id>
+            <phase>${spi.javadoc.phase}</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <windowtitle>Consort SPI ${project.version}</windowtitle>
+              <doctitle>Consort SPI ${project.version}</doctitle>
+              <overview>${project.basedir}/src/main/javadoc/spi.html</overview>
+              <sourceFileIncludes>org/consort/spi/**/*.java</sourceFileIncludes>
+              <!-- The javadoc of JDK 17 crashes on records that it reads from the source path. -->
+              <disableSourcepathUsage>true</disableSourcepathUsage>
+              <additionalDependencies>
+                <dependency>
+                  <groupId>org.consort</groupId>
+                  <artifactId>consort-api</artifactId>
+                  <version>${project.version}</version>
+                </dependency>
+              </additionalDependencies>
+              <excludePackageNames>org.consort.internal</excludePackageNames>
+              <outputDirectory>${project.build.directory}/reports/spi</outputDirectory>
+              <classifier>spi-javadoc</classifier>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>biz.aQute.bnd</groupId>
@@ -69,4 +91,13 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>release</id>
+      <properties>
+        <spi.javadoc.phase>package</spi.javadoc.phase>
+      </properties>
+    </profile>
+  </profiles>
 </project>
