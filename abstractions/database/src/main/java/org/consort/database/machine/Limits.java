@@ -36,9 +36,6 @@ final class Limits {
     /** Maximum duration that an entry may specify. */
     static final long MILLIS = LockRequest.MAX_DURATION.toMillis();
 
-    /** Maximum length of a member's name in a snapshot. */
-    static final int MEMBER_BYTES = 64;
-
     /** Maximum size of a value. */
     static final int VALUE_BYTES = Transaction.MAX_VALUE_BYTES;
 

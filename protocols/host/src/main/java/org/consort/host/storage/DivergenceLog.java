@@ -70,11 +70,6 @@ public final class DivergenceLog {
         this.executor = executor;
     }
 
-    /** True if the line forked and everything is being recorded. */
-    public boolean isRecording() {
-        return recording != null;
-    }
-
     /** Bytes that wait to be written. */
     public long queuedBytes() {
         return queuedBytes.get();
