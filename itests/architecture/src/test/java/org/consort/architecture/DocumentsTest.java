@@ -148,6 +148,12 @@ class DocumentsTest {
                 "docs/guide/objects.md",
                 "docs/guide/testing-applications.md",
                 "docs/guide/messages.md",
+                "docs/guide/control.md",
+                "docs/guide/database.md",
+                "docs/guide/equilibrium.md",
+                "docs/guide/memory.md",
+                "docs/guide/services.md",
+                "docs/guide/scheduler.md",
                 "docs/guide/collectives.md"
             })
     void every_example_stands_in_a_source_that_is_compiled(String page) {
@@ -157,6 +163,7 @@ class DocumentsTest {
         int found = 0;
         while (example.find()) {
             found += example.group().contains("```java") ? 1 : 0;
+            assertTrue(example.group(2).lines().count() <= 60, "the example is too long: " + example.group(1));
             Path source = Repository.root().resolve(example.group(1));
             if (!Files.exists(source) || !flat(Repository.text(source)).contains(flat(example.group(2)))) {
                 strange.add(example.group(1) + " has no such lines: " + example.group(2));

@@ -1,11 +1,7 @@
 package org.consort.control.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import org.consort.control.Decision;
 import org.junit.jupiter.api.Test;
@@ -30,19 +26,5 @@ class DocumentedExampleTest {
         assertEquals(Decision.Status.ROLLED_BACK, older.join().status());
         assertEquals("1.5 is not newer than 2.0", older.join().results().get(0).reason());
         handlers.forEach(handler -> assertEquals("2.0", handler.version()));
-    }
-
-    @Test
-    void the_example_is_the_documented_one() throws IOException {
-        Path module = Path.of("").toAbsolutePath();
-        String source =
-                Files.readString(module.resolve("src/test/java/org/consort/control/machine/RollingUpgrade.java"));
-        String body = source.substring(source.indexOf("/** Keeps one version"));
-        String page = Files.readString(module.resolve("../../docs/guide/control.md"));
-
-        assertTrue(page.contains("```java\n" + body + "```"), "copy RollingUpgrade.java into docs/guide/control.md");
-        assertTrue(
-                body.lines().count() <= 60,
-                "an example fits a page: " + body.lines().count() + " lines");
     }
 }

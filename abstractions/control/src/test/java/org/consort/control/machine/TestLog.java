@@ -16,9 +16,8 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.View;
-import org.consort.spi.Slab;
-import org.consort.spi.model.Entry;
 import org.consort.spi.protocol.Tally;
+import org.consort.testkit.abstraction.OrderedEntry;
 
 /**
  * One log and the members that follow it, each at its own pace. Whatever the pace, any two members have the same state at
@@ -151,7 +150,7 @@ final class TestLog {
         int index = events.size() + 1;
         events.add(m -> {
             boolean local = m == from;
-            ByteBuffer result = m.machine.apply(new TestEntry(index, from.member, local, payload));
+            ByteBuffer result = m.machine.apply(new OrderedEntry(index, from.member, local, payload));
             if (local) {
                 m.callback(() -> outcome.complete(TestMember.acknowledged(index, result)));
             }
@@ -170,43 +169,5 @@ final class TestLog {
 
     private static Member member(int ordinal, String name, Map<String, String> properties) {
         return new Member(ordinal, new MemberId(name, 1000 + ordinal), Map.of(), properties);
-    }
-
-    /** One entry for one call. */
-    record TestEntry(long index, Member from, boolean isLocal, ByteBuffer bytes) implements Entry {
-        @Override
-        public long epoch() {
-            return EPOCH;
-        }
-
-        @Override
-        public MemberId sender() {
-            return from.id();
-        }
-
-        @Override
-        public int ordinal() {
-            return from.ordinal();
-        }
-
-        @Override
-        public Slab slab() {
-            return Slab.copyOf(bytes);
-        }
-
-        @Override
-        public int offset() {
-            return 0;
-        }
-
-        @Override
-        public int length() {
-            return bytes.remaining();
-        }
-
-        @Override
-        public ByteBuffer payload() {
-            return bytes.asReadOnlyBuffer();
-        }
     }
 }

@@ -1,11 +1,7 @@
 package org.consort.database.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -63,18 +59,5 @@ class DocumentedExampleTest {
 
         @Override
         public void compacted(long after, long to) {}
-    }
-
-    @Test
-    void the_example_is_the_documented_one() throws IOException {
-        Path module = Path.of("").toAbsolutePath();
-        String source = Files.readString(module.resolve("src/test/java/org/consort/database/machine/SeatSale.java"));
-        String body = source.substring(source.indexOf("/** Sells seats"));
-        String page = Files.readString(module.resolve("../../docs/guide/database.md"));
-
-        assertTrue(page.contains("```java\n" + body + "```"), "copy SeatSale.java into docs/guide/database.md");
-        assertTrue(
-                body.lines().count() <= 60,
-                "an example fits a page: " + body.lines().count() + " lines");
     }
 }

@@ -3,9 +3,6 @@ package org.consort.equilibrium.machine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -48,19 +45,5 @@ class DocumentedExampleTest {
         assertTrue(
                 cluster.ordered - ordered < 20,
                 NODES * RECORDS + " proposals made " + (cluster.ordered - ordered) + " entries of the log");
-    }
-
-    @Test
-    void the_example_is_the_documented_one() throws IOException {
-        Path module = Path.of("").toAbsolutePath();
-        String source =
-                Files.readString(module.resolve("src/test/java/org/consort/equilibrium/machine/StreamReaders.java"));
-        String body = source.substring(source.indexOf("/** Several nodes"));
-        String page = Files.readString(module.resolve("../../docs/guide/equilibrium.md"));
-
-        assertTrue(page.contains("```java\n" + body + "```"), "copy StreamReaders.java into docs/guide/equilibrium.md");
-        assertTrue(
-                body.lines().count() <= 60,
-                "an example fits a page: " + body.lines().count() + " lines");
     }
 }

@@ -3,11 +3,7 @@ package org.consort.services.machine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
@@ -35,18 +31,5 @@ class DocumentedExampleTest {
         assertInstanceOf(
                 Bookings.FullException.class,
                 assertThrows(CompletionException.class, refused::join).getCause());
-    }
-
-    @Test
-    void the_example_is_the_documented_one() throws IOException {
-        Path module = Path.of("").toAbsolutePath();
-        String source = Files.readString(module.resolve("src/test/java/org/consort/services/machine/Bookings.java"));
-        String body = source.substring(source.indexOf("/** What callers see"));
-        String page = Files.readString(module.resolve("../../docs/guide/services.md"));
-
-        assertTrue(page.contains("```java\n" + body + "```"), "copy Bookings.java into docs/guide/services.md");
-        assertTrue(
-                body.lines().count() <= 60,
-                "an example fits a page: " + body.lines().count() + " lines");
     }
 }

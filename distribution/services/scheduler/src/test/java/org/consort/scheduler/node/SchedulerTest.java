@@ -367,11 +367,6 @@ class SchedulerTest {
         assertEquals(
                 "2026-12-17 is counted\n",
                 get(members.at(1).output(sent.id())).orElseThrow().text());
-        Path module = Path.of("").toAbsolutePath();
-        String source = Files.readString(module.resolve("src/test/java/org/consort/scheduler/node/Nightly.java"));
-        String page = Files.readString(module.resolve("../../../docs/guide/scheduler.md"));
-        String example = source.substring(source.indexOf("/** Makes a report"));
-        assertTrue(page.contains("```java\n" + example + "```"), "copy Nightly.java into docs/guide/scheduler.md");
     }
 
     @Test
