@@ -1,13 +1,8 @@
 package org.consort.host.osgi;
 
-import java.nio.file.Path;
 import java.util.Hashtable;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.Node;
@@ -17,9 +12,7 @@ import org.consort.host.runtime.JvmEnvironment;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
-import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkEvent;
 import org.osgi.framework.FrameworkListener;
 import org.osgi.framework.ServiceRegistration;
@@ -32,15 +25,9 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** The container's node, from the configuration {@code org.consort.node}. */
-@Component(
-        service = NodeComponent.class,
-        immediate = true,
-        configurationPid = ConsortMetaType.NODE,
-        configurationPolicy = ConfigurationPolicy.REQUIRE)
+/** The container's node. It starts when {@link NodeConfiguration} has accepted its settings. */
+@Component(service = NodeComponent.class, immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class NodeComponent {
-
-    private static final List<String> KNOWN = List.of("name", "properties", "data");
 
     private final ConsortNode node;
     private final ServiceModuleRegistry modules = new ServiceModuleRegistry();
@@ -49,62 +36,20 @@ public final class NodeComponent {
     private final BundleClients clients = new BundleClients(this::isStopping);
     private Optional<ServiceRegistration<?>> service = Optional.empty();
 
-    /**
-     * Opens the node.
-     *
-     * @throws IllegalArgumentException for an unknown key, or a missing or wrong name or data directory
-     */
+    /** Opens the node. */
     @Activate
-    public NodeComponent(BundleContext bundles, Map<String, Object> configuration) {
+    public NodeComponent(BundleContext bundles, @Reference NodeConfiguration.Accepted configuration) {
         this.bundles = bundles;
-        Configuration given = new Configuration("org.consort.node", configuration).allow(KNOWN);
-        NodeSettings settings =
-                new NodeSettings(given.required("name"), properties(given.list("properties")), Map.of());
-        JvmEnvironment environment =
-                new JvmEnvironment(settings.name(), dataDirectory(given.text("data", ""), bundles::getProperty), true);
+        NodeSettings settings = configuration.settings;
+        JvmEnvironment environment = new JvmEnvironment(settings.name(), configuration.data, true);
         this.node = ConsortNode.open(settings, modules, environment);
+        configuration.isNodeNeeded = () -> node.groups().stream().anyMatch(NodeComponent::holdsState);
         bundles.addFrameworkListener(whenStarted);
     }
 
-    /** The setting {@code data}, else the framework property {@code consort.data}, else a directory in the home of our own container. */
-    static Path dataDirectory(String setting, Function<String, @Nullable String> framework) {
-        String home = framework.apply("consort.home");
-        if (home != null && !setting.isEmpty()) {
-            throw new IllegalArgumentException("org.consort.node: this container's tools would not find 'data':"
-                    + " remove it, and set consort.data in etc/container.properties");
-        }
-        String named = setting.isEmpty() ? framework.apply("consort.data") : setting;
-        if (named == null) {
-            if (home == null) {
-                throw new IllegalArgumentException("org.consort.node: the node has no data directory:"
-                        + " set 'data' in this configuration, or the framework property consort.data");
-            }
-            return Path.of(home, "data");
-        }
-        Path data = Path.of(named).toAbsolutePath().normalize();
-        refuseInside(data, Objects.toString(framework.apply(Constants.FRAMEWORK_STORAGE), "felix-cache"));
-        refuseInside(data, framework.apply("karaf.data"));
-        return data;
-    }
-
-    private static void refuseInside(Path data, @Nullable String cache) {
-        if (cache != null && data.startsWith(Path.of(cache).toAbsolutePath().normalize())) {
-            throw new IllegalArgumentException("org.consort.node: the data directory " + data + " is in " + cache
-                    + ", which is deleted when the container is cleaned: choose another directory");
-        }
-    }
-
-    private static Map<String, String> properties(List<String> pairs) {
-        Map<String, String> map = new LinkedHashMap<>();
-        for (String pair : pairs) {
-            int at = pair.indexOf('=');
-            if (at < 1) {
-                throw new IllegalArgumentException(
-                        "org.consort.node: 'properties' has '" + pair + "'; write key=value");
-            }
-            map.put(pair.substring(0, at).trim(), pair.substring(at + 1).trim());
-        }
-        return map;
+    private static boolean holdsState(Group group) {
+        return ConsortNode.hasLastCopy(group)
+                || StackConfigSync.isIn(group) && group.view().size() > 1;
     }
 
     private void frameworkChanged(FrameworkEvent event) {

@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class NodeComponentTest {
+class NodeConfigurationTest {
 
     @Test
     void the_setting_comes_before_the_property_and_the_property_before_the_home() {
-        assertEquals(Path.of("/a"), NodeComponent.dataDirectory("/a", Map.of("consort.data", "/b")::get));
+        assertEquals(Path.of("/a"), NodeConfiguration.dataDirectory("/a", Map.of("consort.data", "/b")::get));
         assertEquals(
                 Path.of("/b"),
-                NodeComponent.dataDirectory("", Map.of("consort.data", "/b", "consort.home", "/c")::get));
-        assertEquals(Path.of("/c/data"), NodeComponent.dataDirectory("", Map.of("consort.home", "/c")::get));
+                NodeConfiguration.dataDirectory("", Map.of("consort.data", "/b", "consort.home", "/c")::get));
+        assertEquals(Path.of("/c/data"), NodeConfiguration.dataDirectory("", Map.of("consort.home", "/c")::get));
     }
 
     @Test
@@ -38,7 +38,7 @@ class NodeComponentTest {
 
     private static void assertRefused(String why, String setting, Map<String, String> framework) {
         String message = assertThrows(
-                        IllegalArgumentException.class, () -> NodeComponent.dataDirectory(setting, framework::get))
+                        IllegalArgumentException.class, () -> NodeConfiguration.dataDirectory(setting, framework::get))
                 .getMessage();
         assertTrue(message.contains(why), message);
     }

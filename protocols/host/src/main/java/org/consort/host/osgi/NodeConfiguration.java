@@ -1,0 +1,118 @@
+package org.consort.host.osgi;
+
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.consort.NodeSettings;
+import org.jspecify.annotations.Nullable;
+import org.osgi.annotation.bundle.Capability;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
+import org.osgi.framework.ServiceReference;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+
+/**
+ * Checks each version of the configuration {@code org.consort.node}. A change restarts the node. It is refused if a group may depend on
+ * the node, because the same change at all nodes would erase the groups in memory.
+ *
+ * <p>This is not a {@code @Modified} method of the node, because Felix would then never retry an activation that has failed.
+ */
+@Component(
+        service = {},
+        immediate = true,
+        configurationPid = ConsortMetaType.NODE,
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+@Capability(
+        namespace = "osgi.service",
+        effective = "active",
+        attribute = "objectClass:List<String>=\"org.consort.host.osgi.NodeConfiguration$Accepted\"")
+public final class NodeConfiguration {
+
+    private static final List<String> KNOWN = List.of("name", "properties", "data");
+
+    /** The configuration in effect. This service outlives the component, which is created again for each version. */
+    public static final class Accepted {
+        final NodeSettings settings;
+        final Path data;
+        volatile BooleanSupplier isNodeNeeded = () -> false;
+        private volatile Runnable withdraw = () -> {};
+
+        private Accepted(NodeSettings settings, Path data) {
+            this.settings = settings;
+            this.data = data;
+        }
+    }
+
+    /**
+     * Accepts a configuration.
+     *
+     * @throws IllegalArgumentException if it is invalid, or can't be applied now
+     */
+    @Activate
+    public NodeConfiguration(BundleContext bundles, Map<String, Object> configuration) {
+        Configuration given = new Configuration(ConsortMetaType.NODE, configuration).allow(KNOWN);
+        Accepted wanted = new Accepted(
+                new NodeSettings(given.required("name"), properties(given.list("properties")), Map.of()),
+                dataDirectory(given.text("data", ""), bundles::getProperty));
+        ServiceReference<Accepted> reference = bundles.getServiceReference(Accepted.class);
+        if (reference != null) {
+            Accepted present = bundles.getService(reference);
+            if (present.settings.equals(wanted.settings) && present.data.equals(wanted.data)) {
+                return;
+            }
+            if (present.isNodeNeeded.getAsBoolean()) {
+                throw new IllegalArgumentException(
+                        "org.consort.node: the node continues with its previous settings, because it holds the state of a group. To apply the change, restart the containers one at a time");
+            }
+            present.withdraw.run();
+        }
+        wanted.withdraw = bundles.registerService(Accepted.class, wanted, null)::unregister;
+    }
+
+    /** The setting {@code data}, else the framework property {@code consort.data}, else a directory in the home of our own container. */
+    static Path dataDirectory(String setting, Function<String, @Nullable String> framework) {
+        String home = framework.apply("consort.home");
+        if (home != null && !setting.isEmpty()) {
+            throw new IllegalArgumentException("org.consort.node: this container's tools would not find 'data':"
+                    + " remove it, and set consort.data in etc/container.properties");
+        }
+        String named = setting.isEmpty() ? framework.apply("consort.data") : setting;
+        if (named == null) {
+            if (home == null) {
+                throw new IllegalArgumentException("org.consort.node: the node has no data directory:"
+                        + " set 'data' in this configuration, or the framework property consort.data");
+            }
+            return Path.of(home, "data");
+        }
+        Path data = Path.of(named).toAbsolutePath().normalize();
+        refuseInside(data, Objects.toString(framework.apply(Constants.FRAMEWORK_STORAGE), "felix-cache"));
+        refuseInside(data, framework.apply("karaf.data"));
+        return data;
+    }
+
+    private static void refuseInside(Path data, @Nullable String cache) {
+        if (cache != null && data.startsWith(Path.of(cache).toAbsolutePath().normalize())) {
+            throw new IllegalArgumentException("org.consort.node: the data directory " + data + " is in " + cache
+                    + ", which is deleted when the container is cleaned: choose another directory");
+        }
+    }
+
+    private static Map<String, String> properties(List<String> pairs) {
+        Map<String, String> map = new LinkedHashMap<>();
+        for (String pair : pairs) {
+            int at = pair.indexOf('=');
+            if (at < 1) {
+                throw new IllegalArgumentException(
+                        "org.consort.node: 'properties' has '" + pair + "'; write key=value");
+            }
+            map.put(pair.substring(0, at).trim(), pair.substring(at + 1).trim());
+        }
+        return map;
+    }
+}
