@@ -32,6 +32,7 @@
   <modules>
     <module>api</module>
     <module>itests/certificates</module>
+    <module>itests/processes</module>
     <module>protocols/host</module>
     <module>itests/testkit</module>
     <module>protocols/ring</module>
@@ -216,6 +217,11 @@
       <dependency>
         <groupId>org.consort</groupId>
         <artifactId>consort-certificates</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
+        <artifactId>consort-processes</artifactId>
         <version>${project.version}</version>
       </dependency>
       <!-- Coverage-guided fuzzing, in a separate process. Only for tests. -->

@@ -218,6 +218,11 @@
       <artifactId>slf4j-simple</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-processes</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -172,6 +172,10 @@
       <version>${jmh.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-processes</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

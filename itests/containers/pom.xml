@@ -204,6 +204,11 @@
       <version>4.53.0</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-processes</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

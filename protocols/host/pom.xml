@@ -56,6 +56,11 @@
       <artifactId>consort-certificates</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-processes</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

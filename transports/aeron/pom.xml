@@ -77,6 +77,11 @@
       <artifactId>jazzer</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-processes</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -21,6 +21,9 @@ import org.consort.Node;
 import org.consort.NodeSettings;
 import org.consort.NotExecutedException;
 import org.consort.junit.ConsortExtension;
+import org.consort.processes.Await;
+import org.consort.processes.NodeProcess;
+import org.consort.processes.Program;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -101,27 +104,20 @@ class StopAndRestartTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "there is no SIGTERM")
-    void sigterm_is_a_graceful_leave_unless_the_hook_is_off(boolean hasHook, @TempDir Path data) throws IOException {
-        Process child = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dconsort.data=" + data,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Leader.class.getName(),
-                        String.valueOf(hasHook))
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        try (BufferedReader output = child.inputReader()) {
-            assertEquals("leads", output.readLine());
-            child.toHandle().destroy();
-
-            assertEquals(
-                    hasHook ? List.of("stops while ACTIVE") : List.of(),
-                    output.lines().toList());
-        } finally {
-            child.destroyForcibly();
+    void sigterm_is_a_graceful_leave_unless_the_hook_is_off(boolean hasHook, @TempDir Path data) throws Exception {
+        Path output = data.resolve("output");
+        List<String> options = List.of("-XX:TieredStopAtLevel=1", "-Dconsort.data=" + data);
+        try (NodeProcess child =
+                Program.java(options, Leader.class, hasHook).outputTo(output).start()) {
+            Await.until("it leads", () -> Files.readAllLines(output).contains("leads"), () -> Files.readString(output));
+            child.stop();
         }
+
+        assertEquals(
+                hasHook ? List.of("stops while ACTIVE") : List.of(),
+                Files.readAllLines(output).stream()
+                        .filter(line -> line.startsWith("stops"))
+                        .toList());
     }
 
     static final class Leader {

@@ -14,6 +14,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.consort.processes.Await;
 
 /**
  * Aeron Cluster: media driver, archive, consensus module, service and one cluster client in each member's JVM.

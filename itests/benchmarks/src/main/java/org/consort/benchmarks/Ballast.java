@@ -7,6 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.consort.processes.Await;
 
 /**
  * Memory that is touched before a run and released gradually during it. In a virtual machine whose host backs pages on

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
+import org.consort.processes.Await;
 
 /** One member process: takes commands on its standard input, answers on its standard output. See {@link MemberProcesses}. */
 final class BenchmarkMember {

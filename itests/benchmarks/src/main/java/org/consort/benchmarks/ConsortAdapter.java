@@ -20,6 +20,7 @@ import org.consort.Node;
 import org.consort.Outcome;
 import org.consort.View;
 import org.consort.database.Database;
+import org.consort.processes.Await;
 import org.consort.spi.Settings;
 import org.consort.spi.model.Entry;
 import org.consort.spi.model.Model;

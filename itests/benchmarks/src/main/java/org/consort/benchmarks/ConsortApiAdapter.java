@@ -15,6 +15,7 @@ import org.consort.Node;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.Receipt;
+import org.consort.processes.Await;
 
 /**
  * Consort as an application without a model uses it: submits to the group, and listens on the thread for callbacks. With

@@ -3,6 +3,7 @@ package org.consort.benchmarks;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.consort.processes.Await;
 
 /** Checks the members' deliveries at the end of every run, after all senders have stopped. */
 final class DeliveryCheck {

@@ -8,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +26,8 @@ import org.consort.MemberId;
 import org.consort.Node;
 import org.consort.NodeSettings;
 import org.consort.Recipient;
+import org.consort.processes.NodeProcess;
+import org.consort.processes.ProcessCluster;
 import org.consort.spi.Frame;
 import org.consort.spi.Settings;
 import org.consort.spi.Slab;
@@ -55,11 +56,11 @@ public final class DirectMessageRates {
 
     /** Prints a line for each workload and variant. */
     public static void main(String[] arguments) throws Exception {
-        List<ChildJvm> both = new ArrayList<>();
+        ProcessCluster both = ProcessCluster.onLoopback();
         File errors = Files.createTempFile("consort-direct", ".log").toFile();
         try {
             for (int i = 0; i < 2; i++) {
-                both.add(ChildJvm.start(
+                both.start(MemberProcesses.jvm(
                         End.class,
                         List.of("-Xms512m", "-Xmx512m", "-XX:+UseParallelGC"),
                         List.of(arguments[0], "" + i),
@@ -69,13 +70,13 @@ public final class DirectMessageRates {
             compare(both.get(1), "trips");
             compare(both.get(1), "stream");
         } finally {
-            both.forEach(ChildJvm::kill);
+            both.close();
             System.err.print(Files.readString(errors.toPath()));
             Files.delete(errors.toPath());
         }
     }
 
-    private static void compare(ChildJvm client, String work) throws IOException, InterruptedException {
+    private static void compare(NodeProcess client, String work) throws IOException, InterruptedException {
         long[][] rates = new long[VARIANTS.size()][ROUNDS];
         for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
             for (int i = 0; i < VARIANTS.size(); i++) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.consort.processes.Await;
 
 /**
  * etcd as shipped, with its log on disk: each member has a server of the cluster, a process that dies with it, and is a client of that one. It has a

@@ -2,6 +2,7 @@ package org.consort.benchmarks;
 
 import java.io.IOException;
 import java.util.List;
+import org.consort.processes.Await;
 
 /** The workload that kills a member and measures how long the others stall. */
 final class FailureWork {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.DoubleStream;
+import org.consort.processes.Await;
 
 /** One benchmark run on one group, which produces one result line. */
 final class GroupRun {

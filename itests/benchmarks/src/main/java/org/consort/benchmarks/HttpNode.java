@@ -1,13 +1,11 @@
 package org.consort.benchmarks;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.consort.processes.Program;
 
 /**
  * A container of the distribution as it is shipped, with its HTTP API.
@@ -21,30 +19,25 @@ record HttpNode(Process process, int port) {
     static final int HTTP_OFFSET = 80;
 
     /** Creates a home and starts a container in it. */
-    static HttpNode start(Path distribution, Path home, int port, String seeds)
-            throws IOException, InterruptedException {
-        File log = new File(home + ".log");
-        String name = home.getFileName().toString();
-        Process create = consort(
-                distribution, home, log, "create", "--name", name, "--port", String.valueOf(port), "--seeds", seeds);
-        if (create.waitFor() != 0) {
-            throw new IOException("no home could be made: " + log + " says why");
-        }
+    static HttpNode start(Path script, Path home, int port, int seedPort) throws IOException, InterruptedException {
+        Program.of(
+                        script,
+                        "create",
+                        "--name",
+                        home.getFileName(),
+                        "--port",
+                        port,
+                        "--seeds",
+                        "127.0.0.1:" + seedPort,
+                        "--home",
+                        home)
+                .run()
+                .expect(0);
         // The other products run without encryption, too.
         Path group = home.resolve("etc/org.consort.group-main.cfg");
         Files.writeString(group, Files.readString(group).replaceAll("(?m)^security = .*", "security = none"));
-        return new HttpNode(consort(distribution, home, log, "run"), port + HTTP_OFFSET);
-    }
-
-    private static Process consort(Path distribution, Path home, File log, String... words) throws IOException {
-        List<String> command =
-                new ArrayList<>(List.of(distribution.resolve("bin/consort").toString()));
-        command.addAll(List.of(words));
-        command.addAll(List.of("--home", home.toString()));
-        return new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
-                .start();
+        Program run = Program.of(script, "run", "--home", home).outputTo(Path.of(home + ".log"));
+        return new HttpNode(run.start().process(), port + HTTP_OFFSET);
     }
 
     /** A numeric statistic of the group; -1 while it is unavailable. */

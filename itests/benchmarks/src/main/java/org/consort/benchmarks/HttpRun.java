@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.consort.processes.Await;
 
 /** Clients of the HTTP API of one node, in a group of three containers: how many requests are answered, and whether the group notices. */
 final class HttpRun {
@@ -65,7 +66,7 @@ final class HttpRun {
         int port = RunFolders.freePorts(MEMBERS + HttpNode.HTTP_OFFSET / MemberLocation.PORTS);
         for (int i = 0; i < MEMBERS; i++) {
             Path home = homes.data().resolve("node-" + i);
-            nodes.add(HttpNode.start(distribution, home, port + i * MemberLocation.PORTS, "127.0.0.1:" + port));
+            nodes.add(HttpNode.start(distribution.resolve("bin/consort"), home, port + i * MemberLocation.PORTS, port));
         }
         Await.until(
                 TO_START,

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.consort.processes.Await;
 
 /** The parts of a JGroups configuration that both of its adapters share: what tcp.xml ships with, and the options of a run. */
 final class JGroupsStack {

@@ -17,6 +17,8 @@ import org.consort.MemberId;
 import org.consort.Node;
 import org.consort.NodeSettings;
 import org.consort.NotExecutedException;
+import org.consort.processes.Await;
+import org.consort.processes.ProcessCluster;
 
 /**
  * How long a join with a large state takes, and what the others notice: {@code LargeJoin region|table PROTOCOL MIB
@@ -44,7 +46,7 @@ public final class LargeJoin {
     private static final Duration FROZEN = Duration.ofSeconds(7);
 
     private final List<String> words;
-    private final List<ChildJvm> members = new ArrayList<>();
+    private final ProcessCluster members = ProcessCluster.onLoopback();
     private final List<File> errors = new ArrayList<>();
     /**
      * A separate folder: killed members leave files behind, and new members that find them would wait for each other.
@@ -71,7 +73,7 @@ public final class LargeJoin {
         } catch (IOException e) {
             throw new IOException(e.getMessage() + "; what the members say of it is in " + join.errors, e);
         } finally {
-            join.members.forEach(ChildJvm::kill);
+            join.members.close();
             join.folders.remove();
         }
     }
@@ -105,7 +107,7 @@ public final class LargeJoin {
     /** The JVM's start is not measured: it touches the whole heap, which takes seconds. */
     private void join(String writers) throws IOException, InterruptedException {
         if (members.size() > 2) {
-            members.remove(2).kill();
+            members.kill(members.get(2));
             ask(0, "ALONE");
         }
         launch();
@@ -137,7 +139,7 @@ public final class LargeJoin {
         arguments.add(String.valueOf(errors.size()));
         File error = File.createTempFile("large-join-" + members.size() + "-", ".err");
         errors.add(error);
-        members.add(ChildJvm.start(
+        members.start(MemberProcesses.jvm(
                 LargeMember.class,
                 List.of(
                         "-Xms" + heap + "m",

@@ -13,6 +13,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.consort.benchmarks.ReplicatedMap.Row;
+import org.consort.processes.Await;
 
 /** A {@link BenchmarkMember} whose threads work on a map that all members have. */
 final class MapBenchmarkMember {

@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.consort.benchmarks.ReplicatedMap.Request;
 import org.consort.benchmarks.ReplicatedMap.Row;
+import org.consort.processes.Await;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.consort.processes.Await;
+import org.consort.processes.HostNetwork;
 
 /**
  * A member's index, ports and folder.
@@ -13,7 +15,7 @@ import java.time.Duration;
  * @param basePort the first port of all that the run may use
  * @param folder empty at start, this member's own; its siblings have the same parent
  * @param options the command-line options
- * @param isolated whether each member has its own {@link Namespaces network namespace}
+ * @param isolated whether each member has its own {@link HostNetwork network namespace}
  */
 record MemberLocation(int index, int members, int basePort, Path folder, Options options, boolean isolated) {
 
@@ -22,7 +24,7 @@ record MemberLocation(int index, int members, int basePort, Path folder, Options
 
     /** The IP address of a member. */
     String host(int member) {
-        return isolated ? Namespaces.host(member) : "127.0.0.1";
+        return isolated ? HostNetwork.address(member + 1) : "127.0.0.1";
     }
 
     /** The IP address of this member. */

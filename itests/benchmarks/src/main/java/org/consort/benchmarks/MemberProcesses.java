@@ -1,11 +1,16 @@
 package org.consort.benchmarks;
 
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import org.consort.processes.HostNetwork;
+import org.consort.processes.NodeProcess;
+import org.consort.processes.ProcessCluster;
+import org.consort.processes.Program;
 
 /**
  * The members of one group, each in a separate process.
@@ -21,27 +26,27 @@ final class MemberProcesses implements AutoCloseable {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(8);
 
     private final RunFolders folders;
-    private final Namespaces network = new Namespaces();
-    private final List<ChildJvm> members = new ArrayList<>();
+    private final ProcessCluster members;
     private final List<Path> safepoints = new ArrayList<>();
 
-    private MemberProcesses(RunFolders folders) {
+    private MemberProcesses(RunFolders folders, ProcessCluster members) {
+        this.members = members;
         this.folders = folders;
     }
 
     /** Returns when the group is complete. */
     static MemberProcesses start(RunPlan plan, RunFolders folders) throws IOException, InterruptedException {
-        MemberProcesses processes = new MemberProcesses(folders);
+        MemberProcesses processes = new MemberProcesses(
+                folders,
+                plan.work() == Work.CUT ? ProcessCluster.inNamespaces(plan.members()) : ProcessCluster.onLoopback());
         try {
             folders.create();
-            if (plan.work() == Work.CUT) {
-                processes.network.create(plan.members());
-            }
+
             int basePort = RunFolders.freePorts(plan.members());
             for (int i = 0; i < plan.members(); i++) {
-                processes.members.add(processes.member(plan, i, basePort));
+                processes.members.start(processes.member(plan, i, basePort));
             }
-            for (ChildJvm member : processes.members) {
+            for (NodeProcess member : processes.members.nodes()) {
                 member.await("READY", STARTUP_TIMEOUT);
             }
             return processes;
@@ -51,7 +56,7 @@ final class MemberProcesses implements AutoCloseable {
         }
     }
 
-    private ChildJvm member(RunPlan plan, int index, int basePort) throws IOException {
+    private Program member(RunPlan plan, int index, int basePort) throws IOException {
         String folder = folders.data().resolve("m" + index).toString();
         List<String> arguments = new ArrayList<>(List.of(String.valueOf(index), String.valueOf(basePort), folder));
         arguments.addAll(plan.toArguments());
@@ -61,10 +66,26 @@ final class MemberProcesses implements AutoCloseable {
         List<String> flags = plan.jvmFlags();
         flags.add("-Dconsort.data=" + folder);
         flags.add(Safepoints.flag(stops));
-        List<String> command = ChildJvm.command(BenchmarkMember.class, flags, arguments);
-        return ChildJvm.start(
-                plan.work() == Work.CUT ? network.inside(index, command) : command,
+        return jvm(
+                BenchmarkMember.class,
+                flags,
+                arguments,
                 folders.logs().resolve(name + ".err").toFile());
+    }
+
+    /** A JVM with the flags that all measured products need. Empties the file for its standard error. */
+    static Program jvm(Class<?> main, List<String> ownFlags, List<String> arguments, File errors) throws IOException {
+        List<String> flags = new ArrayList<>(ownFlags);
+        flags.addAll(List.of(
+                "-Djava.net.preferIPv4Stack=true",
+                "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
+                "-Dio.netty.tryReflectionSetAccessible=true",
+                "--add-opens=java.base/java.nio=ALL-UNNAMED",
+                "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED"));
+        if (Runtime.version().feature() >= 24) {
+            flags.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
+        }
+        return Program.java(flags, main, arguments).errorsTo(Files.writeString(errors.toPath(), ""));
     }
 
     int size() {
@@ -76,7 +97,7 @@ final class MemberProcesses implements AutoCloseable {
     }
 
     void sendToAll(String command) {
-        members.forEach(member -> member.send(command));
+        members.nodes().forEach(member -> member.send(command));
     }
 
     /** Sends a command to all members, and returns the responses that begin with it. */
@@ -99,7 +120,7 @@ final class MemberProcesses implements AutoCloseable {
     /** Each member's next response that begins with this word. */
     List<String> await(String word) throws IOException, InterruptedException {
         List<String> answers = new ArrayList<>();
-        for (ChildJvm member : members) {
+        for (NodeProcess member : members.nodes()) {
             answers.add(member.await(word, RESPONSE_TIMEOUT));
         }
         return answers;
@@ -108,7 +129,7 @@ final class MemberProcesses implements AutoCloseable {
     /** Kills a member and removes it, so the indexes of later members decrease by one. */
     void kill(int member) {
         safepoints.remove(member);
-        members.remove(member).kill();
+        members.kill(members.get(member));
     }
 
     /** Suspends a member with SIGSTOP for the given time. */
@@ -117,8 +138,8 @@ final class MemberProcesses implements AutoCloseable {
     }
 
     /** The network of a run of {@link Work#CUT}. */
-    Namespaces network() {
-        return network;
+    HostNetwork network() {
+        return members.network();
     }
 
     /** How long members' JVMs were stopped between two moments; of live members only. */
@@ -128,17 +149,13 @@ final class MemberProcesses implements AutoCloseable {
 
     /** The processes of all members, and their descendants. */
     List<ProcessHandle> processes() {
-        return members.stream()
-                .map(ChildJvm::handle)
-                .flatMap(each -> Stream.concat(Stream.of(each), each.descendants()))
-                .toList();
+        return members.processes();
     }
 
     /** Kills all and removes their data. */
     @Override
     public void close() {
-        members.forEach(ChildJvm::kill);
-        network.close();
+        members.close();
         folders.remove();
     }
 }

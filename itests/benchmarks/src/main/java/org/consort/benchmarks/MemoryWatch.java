@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.consort.processes.Await;
 
 /**
  * Samples this process's memory periodically: the live heap after a full collection, and the resident set size. A

@@ -27,6 +27,9 @@ import org.consort.objects.DistributedSemaphore;
 import org.consort.objects.IdGenerator;
 import org.consort.objects.Topic;
 import org.consort.objects.WorkQueue;
+import org.consort.processes.Await;
+import org.consort.processes.NodeProcess;
+import org.consort.processes.ProcessCluster;
 
 /**
  * Operations per second of the distributed objects: {@code ObjectThroughput PROTOCOL [lock|counter|id|queue|put|merge|permit|topic:CALLERS]...}. Three processes form a group
@@ -45,28 +48,28 @@ public final class ObjectThroughput {
 
     /** Prints a line for each workload. */
     public static void main(String[] arguments) throws Exception {
-        List<ChildJvm> members = new ArrayList<>();
+        ProcessCluster members = ProcessCluster.onLoopback();
         File errors = Files.createTempFile("consort-objects", ".log").toFile();
         try {
             for (int i = 0; i < MEMBERS; i++) {
                 List<String> words = List.of(arguments[0], String.valueOf(i));
-                members.add(
-                        ChildJvm.start(Member.class, List.of("-Xms1g", "-Xmx1g", "-XX:+UseParallelGC"), words, errors));
+                members.start(MemberProcesses.jvm(
+                        Member.class, List.of("-Xms1g", "-Xmx1g", "-XX:+UseParallelGC"), words, errors));
                 members.get(i).await("JOINED", LIMIT);
             }
             for (String workload : List.of(arguments).subList(1, arguments.length)) {
-                long[] rates = measure(members, workload);
+                long[] rates = measure(members.nodes(), workload);
                 System.out.println("protocol=" + arguments[0] + " work=" + workload + " median_ops_s="
                         + rates[SAMPLES / 2] + " samples=" + Arrays.toString(rates));
             }
         } finally {
-            members.forEach(ChildJvm::kill);
+            members.close();
             System.err.print(Files.readString(errors.toPath()));
             Files.delete(errors.toPath());
         }
     }
 
-    private static long[] measure(List<ChildJvm> members, String workload) throws IOException, InterruptedException {
+    private static long[] measure(List<NodeProcess> members, String workload) throws IOException, InterruptedException {
         members.forEach(member -> member.send(workload));
         Await.sleepUntil(System.nanoTime() + WARM_UP_NANOS);
         long[] rates = new long[SAMPLES];
@@ -81,10 +84,10 @@ public final class ObjectThroughput {
         return rates;
     }
 
-    private static long total(List<ChildJvm> members, String command) throws IOException, InterruptedException {
+    private static long total(List<NodeProcess> members, String command) throws IOException, InterruptedException {
         members.forEach(member -> member.send(command));
         long total = 0;
-        for (ChildJvm member : members) {
+        for (NodeProcess member : members) {
             total += Long.parseLong(member.await("DONE", LIMIT));
         }
         return total;

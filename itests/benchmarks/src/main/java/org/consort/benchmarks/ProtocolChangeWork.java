@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.consort.processes.Await;
 
 /**
  * The workload that changes the protocol repeatedly under full load, and measures how long deliveries pause at each

@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.consort.processes.Await;
+import org.consort.processes.ProcessCluster;
+import org.consort.processes.Program;
 
 /** Measures the hardware limit: round trips or a stream between two processes, without any product. */
 final class RawRun {
@@ -46,13 +49,13 @@ final class RawRun {
         int port = RunFolders.freePorts(1);
         long warm = options.number("warm", 3000) * 1_000_000;
         long measured = options.number("meas", 5000) * 1_000_000;
-        List<ChildJvm> both = new ArrayList<>();
+        ProcessCluster both = ProcessCluster.onLoopback();
         try {
-            both.add(end("server", port, List.of()));
+            both.start(end("server", port, List.of()));
             both.get(0).await("READY", TO_START);
-            both.add(end("client", port, List.of(String.valueOf(measured))));
+            both.start(end("client", port, List.of(String.valueOf(measured))));
             both.get(1).await("READY", TO_START);
-            List<ProcessHandle> processes = both.stream().map(ChildJvm::handle).toList();
+            List<ProcessHandle> processes = both.processes();
             long from = System.nanoTime() + warm;
             both.get(1).send("GO " + from);
             Await.sleepUntil(from);
@@ -62,7 +65,7 @@ final class RawRun {
             return head().addAll(ResultLine.parse(both.get(1).await("RESULT", TO_START)))
                     .addAll(after.since(before, measured));
         } finally {
-            both.forEach(ChildJvm::kill);
+            both.close();
             folders.remove();
         }
     }
@@ -74,11 +77,11 @@ final class RawRun {
         return line;
     }
 
-    private ChildJvm end(String role, int port, List<String> times) throws IOException {
+    private Program end(String role, int port, List<String> times) throws IOException {
         List<String> arguments =
                 new ArrayList<>(List.of(role, work.word(), String.valueOf(size), String.valueOf(port)));
         arguments.addAll(times);
-        return ChildJvm.start(
+        return MemberProcesses.jvm(
                 RawEnd.class,
                 FLAGS,
                 arguments,

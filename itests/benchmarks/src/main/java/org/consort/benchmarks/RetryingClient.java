@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.consort.processes.Await;
 
 /**
  * A client that writes one row after the other, and measures how long it waits. It repeats a write that fails or gets

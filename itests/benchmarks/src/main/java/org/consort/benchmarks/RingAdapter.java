@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.consort.processes.Await;
 
 /**
  * No total order, no recovery: every message goes once around a ring of TCP connections (Netty, one event loop a

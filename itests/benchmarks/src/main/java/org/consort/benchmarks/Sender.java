@@ -2,6 +2,7 @@ package org.consort.benchmarks;
 
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.consort.processes.Await;
 
 /** Sends one member's messages: as fast as its window lets it, or at a fixed rate. */
 final class Sender {

@@ -7,6 +7,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import org.consort.processes.Await;
 
 /**
  * The workloads that silence a member for a while: {@code pause} and {@code cut}. Measures how long clients of the
@@ -90,9 +91,12 @@ final class SilenceWork {
             members.freeze(victim, time);
             return System.nanoTime();
         }
-        members.network().cut(victim, options.text("drop", "both"));
-        Await.sleepUntil(System.nanoTime() + time.toNanos());
-        return members.network().heal();
+        members.network().cut(victim + 1, options.text("drop", "both"));
+        Await.elapse(time);
+        // Before the command, which takes a while to end after the rules are gone.
+        long healedNanos = System.nanoTime();
+        members.network().heal();
+        return healedNanos;
     }
 
     private int victim() throws IOException, InterruptedException {

@@ -12,6 +12,7 @@ import org.apache.zookeeper.ZooKeeper.States;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
+import org.consort.processes.Await;
 
 /** ZooKeeper: each member is a server of the ensemble and a client of its own server. It has a map and no messages. */
 final class ZooKeeperAdapter implements ProductAdapter {

@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import org.consort.benchmarks.ReplicatedMap.Row;
+import org.consort.processes.Await;
 import org.junit.jupiter.api.Test;
 
 /** The map over messages, and the client that finds what is lost. The log is a direct call here. */

@@ -13,6 +13,7 @@ import org.consort.NodeSettings;
 import org.consort.memory.Memory;
 import org.consort.memory.Region;
 import org.consort.memory.Session;
+import org.consort.processes.Await;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.consort.processes.Program;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,15 +29,7 @@ class SafepointsTest {
     void what_this_jvm_writes_is_understood() throws Exception {
         Path file = folder.resolve("stops");
         long before = System.nanoTime();
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        Safepoints.flag(file),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Collecting.class.getName())
-                .inheritIO()
-                .start();
-        assertEquals(0, process.waitFor());
+        Program.java(List.of(Safepoints.flag(file)), Collecting.class).run().expect(0);
 
         ResultLine stopped = Safepoints.between(List.of(file), before, System.nanoTime());
 

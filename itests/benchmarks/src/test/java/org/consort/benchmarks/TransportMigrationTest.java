@@ -2,7 +2,6 @@ package org.consort.benchmarks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -12,8 +11,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.GroupSettings;
@@ -24,6 +21,7 @@ import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.Receipt;
 import org.consort.StackChangeResult;
+import org.consort.processes.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,14 +70,6 @@ class TransportMigrationTest {
         return group;
     }
 
-    private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() < until, "waited in vain for " + what);
-            LockSupport.parkNanos(1_000_000);
-        }
-    }
-
     private List<Group> three() throws Exception {
         List<Group> groups = new ArrayList<>();
         Group first = start("a");
@@ -88,7 +78,7 @@ class TransportMigrationTest {
         groups.add(first);
         groups.add(start("b", seed));
         groups.add(start("c", seed));
-        await(
+        Await.until(
                 "one view",
                 () -> groups.stream()
                         .allMatch(
@@ -118,7 +108,7 @@ class TransportMigrationTest {
             Outcome<StackChangeResult> outcome =
                     Outcome.of(groups.get(i % 3).changeStack(to)).get(30, TimeUnit.SECONDS);
             assertInstanceOf(Outcome.Done.class, outcome, outcome.toString());
-            await(
+            Await.until(
                     "all over " + to,
                     () -> groups.stream().allMatch(g -> g.stack().equals(to)));
         }
@@ -127,7 +117,7 @@ class TransportMigrationTest {
             talker.join();
         }
         int all = said.stream().mapToInt(Integer::intValue).sum();
-        await("all messages", () -> heard.stream().allMatch(h -> h.texts.size() >= all));
+        Await.until("all messages", () -> heard.stream().allMatch(h -> h.texts.size() >= all));
         List<String> log = List.copyOf(heard.get(0).texts);
         assertEquals(all, log.size());
         assertEquals(all, log.stream().distinct().count());

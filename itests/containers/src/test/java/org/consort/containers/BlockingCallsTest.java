@@ -31,6 +31,7 @@ import org.consort.Outcome;
 import org.consort.database.Database;
 import org.consort.database.Key;
 import org.consort.database.LockRequest;
+import org.consort.processes.Await;
 import org.consort.service.Services;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -11,8 +11,9 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.consort.processes.Program;
+import org.consort.processes.Program.Result;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -122,17 +123,11 @@ class CloneTest {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    private ConsortScript.Result run(String... words) throws Exception {
-        Path output = folder.resolve("output");
-        ProcessBuilder builder = new ProcessBuilder("../distribution/consort");
-        builder.command().addAll(List.of(words));
-        builder.directory(clone.resolve("elsewhere").toFile());
-        builder.environment().clear();
-        builder.environment().put("PATH", tools.toString());
-        Process process = builder.redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        assertTrue(process.waitFor(60, TimeUnit.SECONDS));
-        return new ConsortScript.Result(process.exitValue(), Files.readString(output));
+    private Result run(String... words) throws Exception {
+        return Program.of("../distribution/consort", words)
+                .in(clone.resolve("elsewhere"))
+                .unset(".*")
+                .env("PATH", tools)
+                .run();
     }
 }

@@ -6,52 +6,45 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Stream;
+import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A container starts with what its files say now. */
 @Tag("full")
-class ConfigurationFilesTest {
-
-    @TempDir
-    private Path folder;
+class ConfigurationFilesTest extends ContainerFixture {
 
     @Test
     void files_are_utf_8_and_those_that_are_gone_or_invalid_do_not_outlive_a_restart() throws Exception {
-        TestHome home = TestHome.make(folder, "a").get(0);
+        TestHome home = singleHome();
         home.configure("org.consort.node", "\ufeffname = a", "properties = city=Köln");
         home.configure("org.consort.group-gone", "\ufeff# A comment", "name = gone");
         home.configure("org.consort.group-broken", "name = broken");
         home.configure("org.consort.http", "\ufeffport = " + TestHome.freePort(), "credentials = tokens");
         Path tokens = Files.writeString(home.folder().resolve("tokens"), "\ufeff# A comment\na = " + "x".repeat(32));
         Files.setPosixFilePermissions(tokens, PosixFilePermissions.fromString("rw-------"));
-        try {
-            home.run("start", "--wait", "90").expect(0).says("gone");
-            ConsortScript.run(
-                            "group",
-                            "members",
-                            "test",
-                            "--json",
-                            "--home",
-                            home.folder().toString())
-                    .expect(0)
-                    .says("Köln");
-            home.run("stop").expect(0);
-            Files.delete(home.folder().resolve("etc/org.consort.group-gone.cfg"));
-            Files.delete(home.folder().resolve("etc/org.consort.http.cfg"));
-            home.configure("org.consort.group-broken", "name = broken", "security.secrets = conf\\users");
-            storeGroupWithoutFile(home);
+        home.run("start", "--wait", "90").expect(0).says("gone");
+        ConsortScript.run(
+                        "group",
+                        "members",
+                        "test",
+                        "--json",
+                        "--home",
+                        home.folder().toString())
+                .expect(0)
+                .says("Köln");
+        home.run("stop").expect(0);
+        Files.delete(home.folder().resolve("etc/org.consort.group-gone.cfg"));
+        Files.delete(home.folder().resolve("etc/org.consort.http.cfg"));
+        home.configure("org.consort.group-broken", "name = broken", "security.secrets = conf\\users");
+        storeGroupWithoutFile(home);
 
-            home.run("start", "--wait", "90").expect(2).says("group-broken.cfg can't be read");
+        home.run("start", "--wait", "90").expect(2).says("group-broken.cfg can't be read");
 
-            Await.until("the group without a file", () -> home.status().contains("\"group\":\"kept\""), home::log);
-            String status = home.status();
-            assertFalse(status.contains("gone") || status.contains("\"group\":\"broken\""), status);
-            home.run("doctor").expect(1).says("group-broken.cfg can't be read");
-        } finally {
-            home.run("stop", "--force");
-        }
+        Await.until("the group without a file", () -> home.status().contains("\"group\":\"kept\""), home::log);
+        String status = home.status();
+        assertFalse(status.contains("gone") || status.contains("\"group\":\"broken\""), status);
+        home.run("doctor").expect(1).says("group-broken.cfg can't be read");
     }
 
     /** As if a program had configured the group {@code kept} through Config Admin. */

@@ -2,36 +2,19 @@ package org.consort.containers;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** The console of a real container, in a real browser. */
 @Tag("full")
-class ConsoleTest {
-
-    @TempDir
-    private Path folder;
-
-    private List<TestHome> homes = List.of();
-
-    @AfterEach
-    void stopAll() throws Exception {
-        for (TestHome home : homes) {
-            home.run("stop", "--force");
-        }
-    }
+class ConsoleTest extends ContainerFixture {
 
     @Test
     void a_person_switches_the_stack_by_clicks_and_sees_a_member_die() throws Exception {
-        int port = freePort();
+        int port = TestHome.freePort();
         // Before the containers: without a browser there is nothing to start them for.
         try (Browser browser = new Browser()) {
             homes = TestHome.make(folder, "a", "b", "c");
@@ -55,7 +38,7 @@ class ConsoleTest {
             browser.await("h1", "in a quorum led by");
             browser.await("#history", "The group switched to quorum over tcp");
 
-            ProcessHandle.of(homes.get(2).pid()).orElseThrow().destroyForcibly();
+            homes.get(2).signal("KILL");
             browser.await("h1", "2 members in a quorum");
             browser.await("#story", "c left");
             browser.await("#history", "c left: its process died");
@@ -63,12 +46,6 @@ class ConsoleTest {
 
             assertEquals(360, browser.widthAt(360));
             browser.assertClean();
-        }
-    }
-
-    private static int freePort() throws Exception {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return free.getLocalPort();
         }
     }
 }

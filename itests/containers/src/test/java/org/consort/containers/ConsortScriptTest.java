@@ -13,6 +13,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.consort.processes.Program;
+import org.consort.processes.Program.Result;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -146,11 +148,11 @@ class ConsortScriptTest {
     @Test
     void a_home_is_made_once_however_many_try() throws Exception {
         String home = folder.resolve("new").toString();
-        Callable<ConsortScript.Result> create = () -> ConsortScript.run("create", "--home", home);
+        Callable<Result> create = () -> ConsortScript.run("create", "--home", home);
         ExecutorService terminals = Executors.newFixedThreadPool(4);
         try {
             int made = 0;
-            for (Future<ConsortScript.Result> result : terminals.invokeAll(Collections.nCopies(4, create))) {
+            for (Future<Result> result : terminals.invokeAll(Collections.nCopies(4, create))) {
                 made += result.get().code() == 0 ? 1 : 0;
             }
             assertEquals(1, made);
@@ -218,7 +220,8 @@ class ConsortScriptTest {
                 tab() { COMP_WORDS=("$0" "$@") COMP_CWORD=$#; _consort; echo "${COMPREPLY[*]}"; }
                 tab upg; tab stop --f; tab group mem
                 """;
-        ProcessBuilder bash = new ProcessBuilder("bash", "-c", script, ConsortScript.distribution() + "/bin/consort");
-        ConsortScript.run(bash, empty.resolve("output"), 60).says("upgrade\n--force\nmembers\n");
+        Program.of("bash", "-c", script, ConsortScript.distribution() + "/bin/consort")
+                .run()
+                .says("upgrade\n--force\nmembers\n");
     }
 }

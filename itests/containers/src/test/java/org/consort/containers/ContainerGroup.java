@@ -5,15 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
-import org.osgi.framework.Bundle;
+import org.consort.processes.Await;
 import org.osgi.framework.BundleException;
 
 /** Containers of one group in this JVM, each with a bundle that puts load on it and counts the results. */
@@ -64,11 +61,7 @@ final class ContainerGroup implements AutoCloseable {
 
     /** Updates a bundle from a jar. */
     void update(int number, String name, Path from) throws IOException, BundleException {
-        Bundle bundle = get(number).bundle(name);
-        try (InputStream jar = Files.newInputStream(from)) {
-            bundle.update(jar);
-        }
-        assertEquals(Bundle.ACTIVE, bundle.getState());
+        get(number).update(name, from);
     }
 
     void awaitProgress(int number) throws Exception {
@@ -140,14 +133,8 @@ final class ContainerGroup implements AutoCloseable {
         return Long.parseLong(ask(container, "report").get(what));
     }
 
-    @SuppressWarnings("unchecked")
     private static Map<String, String> ask(EmbeddedContainer container, String command) {
-        try {
-            Function<String, Map<String, String>> load = container.service(Function.class, "(test=load)");
-            return load.apply(command);
-        } catch (org.osgi.framework.InvalidSyntaxException e) {
-            throw new IllegalStateException(e);
-        }
+        return container.askBundle("load", command);
     }
 
     @Override

@@ -3,52 +3,34 @@ package org.consort.containers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.osgi.framework.Bundle;
 
 /** The database as a service of the container, whose bundle is updated while it is used and watched. */
 @Tag("full")
-class DatabaseServiceTest {
+class DatabaseServiceTest extends ContainerFixture {
 
     private static final int TIMES = Integer.getInteger("consort.replacements", 20) / 2;
 
-    @TempDir
-    private Path folder;
-
-    private final List<EmbeddedContainer> containers = new ArrayList<>();
-
     @Test
     void a_database_is_a_service_of_its_group_and_loses_nothing_while_its_bundle_is_replaced() throws Exception {
-        try {
-            Path jar = Jars.databaseLoad(folder);
-            for (TestHome home : TestHome.make(folder, "a", "b", "c")) {
-                EmbeddedContainer container = new EmbeddedContainer(home);
-                containers.add(container);
-                container.add(jar);
-                container.awaitService("org.consort.database.Database", "(consort.group=test)");
-            }
-            LoadBundles loads = loads(containers);
-            loads.awaitMore();
-            for (int i = 0; i < TIMES; i++) {
-                replace(containers.get(1));
-                loads.awaitMore();
-            }
-            addModel();
-            assertNothingLost(loads);
-        } finally {
-            for (EmbeddedContainer container : containers) {
-                container.close();
-            }
+        Path jar = Jars.databaseLoad(folder);
+        for (TestHome home : TestHome.make(folder, "a", "b", "c")) {
+            embed(home, jar).awaitService("org.consort.database.Database", "(consort.group=test)");
         }
+        LoadBundles loads = loads(containers);
+        loads.awaitMore();
+        for (int i = 0; i < TIMES; i++) {
+            containers.get(1).update("consort-database", Jars.of("consort-database"));
+            loads.awaitMore();
+        }
+        addModel();
+        assertNothingLost(loads);
     }
 
     private void addModel() throws Exception {
@@ -68,14 +50,6 @@ class DatabaseServiceTest {
         for (EmbeddedContainer container : containers) {
             container.awaitService(api, "(consort.group=test)");
         }
-    }
-
-    private static void replace(EmbeddedContainer container) throws Exception {
-        Bundle bundle = container.bundle("consort-database");
-        try (InputStream jar = Files.newInputStream(Jars.of("consort-database"))) {
-            bundle.update(jar);
-        }
-        assertEquals(Bundle.ACTIVE, bundle.getState());
     }
 
     /** What {@link Jars#databaseLoad} does in these containers. */

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.consort.processes.Program.Result;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +22,7 @@ class DemoTest {
     void every_line_arrives_once_at_all_members_whatever_happens_to_some() throws Exception {
         Path input = text(3000);
 
-        ConsortScript.Result demo = ConsortScript.run(
+        Result demo = ConsortScript.run(
                 Map.of("CONSORT_OPTS", ""),
                 "demo",
                 "--plain",

@@ -10,19 +10,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.jar.JarFile;
+import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
 
 /** Jars in {@code deploy/} replace bundles that are installed. */
 @Tag("full")
-class DeployTest {
+class DeployTest extends ContainerFixture {
 
     private static final String NAME = "consort-ring";
-
-    @TempDir
-    private Path folder;
 
     @Test
     void a_newer_jar_takes_the_place_of_its_bundle_under_load_and_gives_it_back() throws Exception {
@@ -74,29 +71,25 @@ class DeployTest {
     /** The distribution as it is: which bundle manages {@code deploy/} depends on what starts first. */
     @Test
     void a_jar_that_lay_there_at_the_start_is_looked_after_like_any_other() throws Exception {
-        TestHome home = TestHome.make(folder, "a").get(0);
+        TestHome home = singleHome();
         String version;
         try (JarFile shipped = new JarFile(Jars.of(NAME).toFile())) {
             version = shipped.getManifest().getMainAttributes().getValue("Bundle-Version");
         }
         Path newer = Jars.with(Jars.of(NAME), folder.resolve("newer.jar"), Map.of("Bundle-Version", "0.9.1"));
         Path deployed = Files.createDirectories(home.folder().resolve("deploy")).resolve("ring.jar");
-        try {
-            Files.copy(newer, deployed);
-            home.run("start").expect(0);
-            awaitRuns(home, "0.9.1");
-            Files.delete(deployed);
-            awaitRuns(home, version);
+        Files.copy(newer, deployed);
+        home.run("start").expect(0);
+        awaitRuns(home, "0.9.1");
+        Files.delete(deployed);
+        awaitRuns(home, version);
 
-            Files.copy(newer, deployed);
-            awaitRuns(home, "0.9.1");
-            home.run("stop").expect(0);
-            Files.delete(deployed);
-            home.run("start").expect(0);
-            awaitRuns(home, version);
-        } finally {
-            home.run("stop", "--force");
-        }
+        Files.copy(newer, deployed);
+        awaitRuns(home, "0.9.1");
+        home.run("stop").expect(0);
+        Files.delete(deployed);
+        home.run("start").expect(0);
+        awaitRuns(home, version);
     }
 
     /** That one version of the bundle runs, and no other beside it. */
@@ -105,20 +98,14 @@ class DeployTest {
         Await.until(expected, () -> runs(home).equals(List.of(expected)), () -> runs(home) + "\n" + home.log());
     }
 
-    private static List<String> runs(TestHome home) {
-        try {
-            return home.run("shell", "felix:lb -s " + NAME)
-                    .output()
-                    .lines()
-                    .filter(line -> line.contains(NAME))
-                    .map(line -> line.replaceAll("\\s*\\|\\s*", "|").split("\\|"))
-                    .map(cells -> cells[3].replaceAll(" \\((.*)\\)", " $1") + " " + cells[1])
-                    .toList();
-        } catch (IOException e) {
-            throw new java.io.UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
+    private static List<String> runs(TestHome home) throws Exception {
+        return home.run("shell", "felix:lb -s " + NAME)
+                .output()
+                .lines()
+                .filter(line -> line.contains(NAME))
+                .map(line -> line.replaceAll("\\s*\\|\\s*", "|").split("\\|"))
+                .map(cells -> cells[3].replaceAll(" \\((.*)\\)", " $1") + " " + cells[1])
+                .toList();
     }
 
     private static void drop(ContainerGroup group, Path jar, String name) throws IOException {

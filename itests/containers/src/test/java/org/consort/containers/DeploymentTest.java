@@ -5,14 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.consort.processes.Await;
+import org.consort.processes.ProcessCluster;
+import org.consort.processes.Program;
+import org.consort.processes.Program.Result;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DeploymentTest {
 
     private static final String INSTALLED = "/opt/consort";
+    private static final HttpClient CLIENT = HttpClient.newHttpClient();
     private static final String TOKEN = "0123456789abcdef0123456789abcdef";
 
     @TempDir
@@ -46,31 +55,66 @@ class DeploymentTest {
         int http = manifest.port("http");
         Path recording = folder.resolve("recording.jfr");
         String recorded = " -XX:StartFlightRecording:dumponexit=true,filename=" + recording;
-        try (Pod first = Pod.start("consort-0", net + 1, folder, recorded);
-                Pod second = Pod.start("consort-1", net + 2, folder, "")) {
-            Supplier<String> logs = () -> first.log() + second.log();
-            for (Pod pod : List.of(first, second)) {
-                Await.until("its start", () -> pod.log().contains("bundles started"), logs);
+        try (ProcessCluster pods = ProcessCluster.onLoopback()) {
+            pods.start(pod(0, net + 1, recorded));
+            pods.start(pod(1, net + 2, ""));
+            Callable<String> logs = () -> log(0) + log(1);
+            for (int pod : List.of(0, 1)) {
+                Await.until("its start", () -> log(pod).contains("bundles started"), logs);
                 for (String probe : List.of("readinessProbe", "livenessProbe")) {
                     assertEquals("http", manifest.container(probe, "httpGet", "port"));
-                    String path = (String) manifest.container(probe, "httpGet", "path");
-                    Await.until(probe, () -> pod.get(http, path).code() == 200, logs);
+                    String page = net + (pod + 1) + ":" + http + manifest.container(probe, "httpGet", "path");
+                    Await.until(probe, () -> get(page).code() == 200, logs);
                 }
             }
-            assertEquals(401, first.get(http, "/metrics").code());
-            ConsortScript.Result scraped = first.get(http, "/metrics", "Authorization", "Bearer " + TOKEN)
-                    .expect(200);
-            scraped.says("consort_group_members{group=\"main\"} 2.0").says("security=\"encrypted:k1\"");
-            assertEquals(0, healthCheck(first), first.log());
+            String metrics = net + "1:" + http + "/metrics";
+            get(metrics).expect(401);
+            get(metrics, "Authorization", "Bearer " + TOKEN)
+                    .expect(200)
+                    .says("consort_group_members{group=\"main\"} 2.0")
+                    .says("security=\"encrypted:k1\"");
+            assertEquals(0, healthCheck(home(0)), log(0));
+            pods.get(0).stop();
         }
         // The host is a bundle there, and the JVM writes calls into its events that a bundle does not see by itself.
-        String jfr = Path.of(System.getProperty("java.home"), "bin", "jfr").toString();
-        ConsortScript.run(
-                        new ProcessBuilder(jfr, "print", "--events", "consort.*", recording.toString()),
-                        folder.resolve("events"),
-                        60)
+        Program.jdk("jfr", "print", "--events", "consort.*", recording)
+                .run()
                 .expect(0)
                 .says("consort.ViewInstalled {");
+    }
+
+    /** The image's entry point, with what Kubernetes gives a pod. The file {@code hosts} replaces the name server. */
+    private Program pod(int number, String address, String options) throws IOException {
+        return Program.of(ConsortScript.distribution().resolve("deployment/container/entrypoint"))
+                .env("POD_NAME", home(number).getFileName())
+                .env("POD_IP", address)
+                .env("CONSORT_HOME", Files.createDirectories(home(number)))
+                .env("CONSORT_CONFIG", folder.resolve("config"))
+                .env("CONSORT_SECRETS", folder.resolve("secrets"))
+                .env("CONSORT_OPTS", "-Djdk.net.hosts.file=" + folder.resolve("hosts") + options)
+                .outputTo(home(number).resolve("console"));
+    }
+
+    private Path home(int pod) {
+        return folder.resolve("consort-" + pod);
+    }
+
+    private String log(int pod) throws IOException {
+        return Files.readString(home(pod).resolve("console"));
+    }
+
+    /** The status and body of a page; status 0 if the port is closed. */
+    private static Result get(String page, String... headers) throws InterruptedException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + page));
+        if (headers.length > 0) {
+            request.headers(headers);
+        }
+        try {
+            HttpResponse<String> response = CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            return new Result(response.statusCode(), response.body());
+        } catch (IOException e) {
+            return new Result(0, e.toString());
+        }
     }
 
     /** What is mounted into the pods, readable by others as mounts are. */
@@ -89,15 +133,12 @@ class DeploymentTest {
     }
 
     /** The image's own check, in a shell. */
-    private static int healthCheck(Pod pod) throws Exception {
+    private static int healthCheck(Path home) throws Exception {
         Matcher check = Pattern.compile("(?m)^HEALTHCHECK .* CMD (.*)$").matcher(shipped("container/Containerfile"));
         assertTrue(check.find());
-        ProcessBuilder shell = new ProcessBuilder(
-                "sh",
-                "-c",
-                check.group(1).replace(INSTALLED, ConsortScript.distribution().toString()));
-        shell.environment().put("CONSORT_HOME", pod.folder().toString());
-        return ConsortScript.run(shell, pod.folder().resolve("health"), 60).code();
+        String command =
+                check.group(1).replace(INSTALLED, ConsortScript.distribution().toString());
+        return Program.of("sh", "-c", command).env("CONSORT_HOME", home).run().code();
     }
 
     @Test
@@ -164,8 +205,7 @@ class DeploymentTest {
                 List.of(System.getenv("PATH").split(":")).stream()
                         .anyMatch(each -> Files.isExecutable(Path.of(each, "systemd-analyze"))),
                 "systemd-analyze is not installed; Debian has it in systemd");
-        ConsortScript.Result verified = ConsortScript.run(
-                new ProcessBuilder("systemd-analyze", "verify", unit.toString()), folder.resolve("verified"), 60);
+        Result verified = Program.of("systemd-analyze", "verify", unit).run();
         assertEquals("", verified.expect(0).output());
     }
 }

@@ -12,6 +12,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.consort.processes.Await;
+import org.consort.processes.Program;
+import org.consort.processes.Program.Result;
 
 /**
  * Types what a page of the documentation says, command by command, and compares. An ellipsis on the page stands for anything.
@@ -38,7 +41,7 @@ record DocumentedSession(Path folder, Path programs) {
         List<Step> steps = steps(adapted.apply(Files.readString(Path.of("../..").resolve(page))));
         assertTrue(steps.size() > 10, steps.toString());
         for (Step step : steps) {
-            AtomicReference<ConsortScript.Result> last = new AtomicReference<>(run(step));
+            AtomicReference<Result> last = new AtomicReference<>(run(step));
             if (REPEATED.matcher(step.command).matches()) {
                 Await.until(
                         step.toString(),
@@ -55,18 +58,20 @@ record DocumentedSession(Path folder, Path programs) {
         }
     }
 
-    private ConsortScript.Result run(Step step) throws IOException, InterruptedException {
-        ProcessBuilder shell = new ProcessBuilder("sh", "-c", step.command).directory(folder.toFile());
-        shell.environment().compute("PATH", (name, path) -> programs + ":" + path);
-        return ConsortScript.run(shell, folder.resolve("output"), COMMAND_SECONDS);
+    private Result run(Step step) throws IOException, InterruptedException {
+        return Program.of("sh", "-c", step.command)
+                .in(folder)
+                .env("PATH", programs + ":" + System.getenv("PATH"))
+                .limitSeconds(COMMAND_SECONDS)
+                .run();
     }
 
-    private static boolean isDone(ConsortScript.Result result, Step step) {
+    private static boolean isDone(Result result, Step step) {
         return result.code() == 0 && says(result, step);
     }
 
     /** Whether the lines are those of the page; blanks count as one. */
-    private static boolean says(ConsortScript.Result result, Step step) {
+    private static boolean says(Result result, Step step) {
         List<String> said = result.output().lines().map(DocumentedSession::flat).toList();
         if (step.says.isEmpty()) {
             return true;

@@ -10,28 +10,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
+import org.consort.launcher.client.ContainerProcess;
+import org.consort.processes.Await;
+import org.consort.processes.Program;
+import org.consort.processes.Program.Result;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Containers whose group's log is on disk, killed all at once, and then resized, upgraded and repaired under load, as the runbook says. */
 @Tag("full")
-class DurableTest {
+class DurableTest extends ContainerFixture {
 
     private static final Pattern INDEX = Pattern.compile("\"index\":\"?(\\d+)");
-
-    @TempDir
-    private Path folder;
-
-    private List<TestHome> homes = List.of();
-
-    @AfterEach
-    void stopAll() throws Exception {
-        for (TestHome home : homes) {
-            home.run("stop", "--force");
-        }
-    }
 
     @Test
     void a_group_outlives_kill_9_of_all_its_containers() throws Exception {
@@ -116,11 +106,8 @@ class DurableTest {
 
     /** Copies the distribution, and adds one of two builds of a model. */
     private void install(String name, boolean isNext) throws Exception {
-        command(List.of(
-                        "cp",
-                        "-R",
-                        ConsortScript.distribution().toAbsolutePath().toString(),
-                        name))
+        Program.of("cp", "-R", ConsortScript.distribution(), folder.resolve(name))
+                .run()
                 .expect(0);
         Jars.counter(folder.resolve(name).resolve("bundles/3"), isNext);
     }
@@ -154,23 +141,14 @@ class DurableTest {
     }
 
     /** Uses the node's own installation. A command of two words takes its options after both. */
-    private ConsortScript.Result run(TestHome home, String... words) throws Exception {
-        List<String> all = new ArrayList<>(List.of(words));
-        all.addAll(List.of("--home", home.folder().toString()));
-        all.add(
-                0,
-                folder.resolve("consort-" + home.name()).resolve("bin/consort").toString());
-        return command(all);
-    }
-
-    private ConsortScript.Result command(List<String> words) throws Exception {
-        return ConsortScript.run(
-                new ProcessBuilder(words).directory(folder.toFile()), Files.createTempFile(folder, "output", ""), 180);
+    private Result run(TestHome home, String... words) throws Exception {
+        Path script = folder.resolve("consort-" + home.name()).resolve("bin/consort");
+        return Program.of(script, words, "--home", home.folder()).in(folder).run();
     }
 
     private static void kill(List<TestHome> victims) throws Exception {
         for (TestHome home : victims) {
-            ProcessHandle.of(home.pid()).orElseThrow().destroyForcibly();
+            ContainerProcess.in(home.folder()).orElseThrow().destroyForcibly();
         }
         for (TestHome home : victims) {
             Await.until("it is dead", () -> home.run("status").code() == 1, home::log);
@@ -188,7 +166,7 @@ class DurableTest {
     }
 
     private static long submit(TestHome at) throws Exception {
-        ConsortScript.Result result = at.run("shell", "submit hello --json").expect(0);
+        Result result = at.run("shell", "submit hello --json").expect(0);
         Matcher matcher = INDEX.matcher(result.output());
         assertTrue(matcher.find(), result.output());
         return Long.parseLong(matcher.group(1));

@@ -1,6 +1,10 @@
 package org.consort.containers;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,8 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.ServiceLoader;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.consort.launcher.SharedPackages;
+import org.consort.processes.Await;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -98,6 +104,22 @@ final class EmbeddedContainer implements AutoCloseable {
             throw new AssertionError(found.size() + " bundles " + name + ": " + found);
         }
         return found.get(0);
+    }
+
+    /** Updates a bundle from a jar, and checks that it is active again. */
+    void update(String name, Path jar) throws IOException, BundleException {
+        Bundle bundle = bundle(name);
+        try (InputStream in = Files.newInputStream(jar)) {
+            bundle.update(in);
+        }
+        assertEquals(Bundle.ACTIVE, bundle.getState());
+    }
+
+    /** Sends a command to one of the tests' own bundles, and returns its report. */
+    @SuppressWarnings("unchecked")
+    Map<String, String> askBundle(String name, String command) {
+        return (Map<String, String>) assertDoesNotThrow(() -> service(Function.class, "(test=" + name + ")"))
+                .apply(command);
     }
 
     /** A service whose type is the JDK's. */

@@ -1,64 +1,37 @@
 package org.consort.containers;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.osgi.framework.Bundle;
 
 /** Equilibrium agreement as a service of the container, whose bundle is updated while all members propose. */
 @Tag("full")
-class EquilibriumServiceTest {
+class EquilibriumServiceTest extends ContainerFixture {
 
     private static final int TIMES = Integer.getInteger("consort.replacements", 20) / 5;
 
-    @TempDir
-    private Path folder;
-
-    private final List<EmbeddedContainer> containers = new ArrayList<>();
-
     @Test
     void members_agree_through_a_service_of_their_group_while_its_bundle_is_replaced() throws Exception {
-        try {
-            Path jar = Jars.equilibriumLoad(folder);
-            for (TestHome home : TestHome.make(folder, "a", "b", "c")) {
-                EmbeddedContainer container = new EmbeddedContainer(home);
-                containers.add(container);
-                container.add(jar);
-                container.awaitService("org.consort.equilibrium.Equilibrium", "(consort.group=test)");
-            }
-            LoadBundles loads = loads(containers);
+        Path jar = Jars.equilibriumLoad(folder);
+        for (TestHome home : TestHome.make(folder, "a", "b", "c")) {
+            embed(home, jar).awaitService("org.consort.equilibrium.Equilibrium", "(consort.group=test)");
+        }
+        LoadBundles loads = loads(containers);
+        loads.awaitMore();
+        LeakCheck check = new LeakCheck();
+        for (int i = 0; i < TIMES; i++) {
+            check.watch(containers.get(1).bundle("consort-equilibrium"));
+            containers.get(1).update("consort-equilibrium", Jars.of("consort-equilibrium"));
             loads.awaitMore();
-            LeakCheck check = new LeakCheck();
-            for (int i = 0; i < TIMES; i++) {
-                replace(containers.get(1), check);
-                loads.awaitMore();
-            }
-            assertAgreed(loads);
-            check.awaitNone();
-        } finally {
-            for (EmbeddedContainer container : containers) {
-                container.close();
-            }
         }
-    }
-
-    private static void replace(EmbeddedContainer container, LeakCheck check) throws Exception {
-        Bundle bundle = container.bundle("consort-equilibrium");
-        check.watch(bundle);
-        try (InputStream jar = Files.newInputStream(Jars.of("consort-equilibrium"))) {
-            bundle.update(jar);
-        }
-        assertEquals(Bundle.ACTIVE, bundle.getState());
+        assertAgreed(loads);
+        check.awaitNone();
     }
 
     /** What {@link Jars#equilibriumLoad} does in these containers: what a member proposes is learned, although all continue to propose. */

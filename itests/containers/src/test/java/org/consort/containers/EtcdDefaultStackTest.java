@@ -10,45 +10,34 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
+import org.consort.processes.Await;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The stack of a group behind the etcd front end, with and without a configured protocol. */
 @Tag("full")
-class EtcdDefaultStackTest {
+class EtcdDefaultStackTest extends ContainerFixture {
 
     private static final String WARNING = "guarantees less than etcd clients expect";
     private static final String KEY = "{\"key\": \"a2V5\"}";
     private static final String KEY_AND_VALUE = "{\"key\": \"a2V5\", \"value\": \"dmFsdWU=\"}";
-
-    @TempDir
-    private Path folder;
 
     private TestHome home;
     private int port;
 
     @BeforeEach
     void configure_the_front_end() throws Exception {
-        home = TestHome.make(folder, "a").get(0);
+        home = singleHome();
         port = TestHome.freePort();
         home.configure("org.consort.etcd", "group = " + TestHome.GROUP, "port = " + port);
-    }
-
-    @AfterEach
-    void stop_it() throws Exception {
-        home.run("stop", "--force");
     }
 
     @Test
     void keys_are_on_disk_by_default_until_the_operator_gives_that_up() throws Exception {
         start(1);
         post("put", KEY_AND_VALUE);
-        ProcessHandle node = ProcessHandle.of(home.pid()).orElseThrow();
-        node.destroyForcibly();
-        node.onExit().join();
+        home.kill();
         start(2);
         assertTrue(post("range", KEY).contains("dmFsdWU="));
         assertFalse(home.log().contains(WARNING));

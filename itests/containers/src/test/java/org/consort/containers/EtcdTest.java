@@ -16,6 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consort.processes.Program;
+import org.consort.processes.Program.Result;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -73,11 +75,7 @@ class EtcdTest {
         run("etcdctl", "auth", "enable").expect(0);
 
         for (String name : List.of("a", "b", "c")) {
-            long pid = Long.parseLong(
-                    Files.readString(home(name).resolve("run/consort.pid")).trim());
-            ProcessHandle node = ProcessHandle.of(pid).orElseThrow();
-            node.destroyForcibly();
-            node.onExit().join();
+            new TestHome(home(name), name, "").kill();
         }
         consortEtcd("--wait", "150").expect(0);
 
@@ -101,27 +99,23 @@ class EtcdTest {
         return ((HttpURLConnection) uri.toURL().openConnection()).getResponseCode();
     }
 
-    private ConsortScript.Result run(String... words) throws Exception {
-        ProcessBuilder command = new ProcessBuilder(words);
-        command.environment()
-                .put(
+    private Result run(String... words) throws Exception {
+        return Program.of(List.of(words))
+                .env(
                         "ETCDCTL_ENDPOINTS",
-                        ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")));
-        command.environment().put("ETCDCTL_COMMAND_TIMEOUT", "30s");
-        command.environment().put("ETCDCTL_DIAL_TIMEOUT", "30s");
-        return ConsortScript.run(command, Files.createTempFile(folder, "", ".out"), 180);
+                        ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")))
+                .env("ETCDCTL_COMMAND_TIMEOUT", "30s")
+                .env("ETCDCTL_DIAL_TIMEOUT", "30s")
+                .run();
     }
 
-    private ConsortScript.Result consortEtcd(String... words) throws Exception {
-        return ConsortScript.run(
-                Stream.concat(Stream.of("etcd", "--folder", folder.resolve("e").toString()), Stream.of(words))
-                        .toArray(String[]::new));
+    private Result consortEtcd(String... words) throws Exception {
+        return ConsortScript.program("etcd", "--folder", folder.resolve("e"), words)
+                .run();
     }
 
-    private ConsortScript.Result at(String name, String... words) throws Exception {
-        return ConsortScript.run(
-                Stream.concat(Stream.of(words), Stream.of("--home", home(name).toString()))
-                        .toArray(String[]::new));
+    private Result at(String name, String... words) throws Exception {
+        return ConsortScript.program(words, "--home", home(name)).run();
     }
 
     private Path home(String name) {

@@ -20,6 +20,9 @@ import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
+import org.consort.processes.Await;
+import org.consort.processes.Program;
+import org.consort.processes.Program.Result;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -64,16 +67,13 @@ class FeatureCommandsTest {
 
     @AfterAll
     static void stopAll() throws Exception {
-        for (TestHome home : homes) {
-            home.run("stop", "--force");
-        }
+        TestHome.destroy(homes);
     }
 
     /** Runs the script in the folder with the features, which is not a home. */
-    private static ConsortScript.Result consort(String arguments) throws IOException, InterruptedException {
+    private static Result consort(String arguments) throws IOException, InterruptedException {
         String script = ConsortScript.distribution().resolve("bin/consort").toString();
-        ProcessBuilder shell = new ProcessBuilder("sh", "-c", script + " " + arguments).directory(folder.toFile());
-        return ConsortScript.run(shell, folder.resolve("output"), Await.LONG.toSeconds() * 2);
+        return Program.of("sh", "-c", script + " " + arguments).in(folder).run();
     }
 
     /** Writes {@code src/NAME.json}, and a bundle in {@code src/target} that imports a package. */

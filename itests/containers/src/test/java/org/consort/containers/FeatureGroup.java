@@ -15,8 +15,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.IntFunction;
 import java.util.stream.Stream;
+import org.consort.processes.Await;
+import org.consort.processes.ProcessCluster;
 
 /** Containers of one group, in separate processes, and a check of what they run that does not rely on Consort's reports. */
 final class FeatureGroup implements AutoCloseable {
@@ -27,17 +28,15 @@ final class FeatureGroup implements AutoCloseable {
 
     final List<FeatureNode> nodes = new ArrayList<>();
 
+    final ProcessCluster cluster;
     private final Path folder;
 
     /** What each member runs without any feature. */
     private final Map<FeatureNode, Set<String>> base = new HashMap<>();
 
-    /**
-     * Prepares up to five homes, but starts nothing.
-     *
-     * @param prefixes for the number of a home, what is put before the command that starts its container
-     */
-    FeatureGroup(List<TestHome> homes, IntFunction<List<String>> prefixes) throws IOException {
+    /** Prepares up to five homes, but starts nothing. Closing the group closes the cluster. */
+    FeatureGroup(List<TestHome> homes, ProcessCluster cluster) throws IOException {
+        this.cluster = cluster;
         folder = homes.get(0).folder().getParent();
         Files.createFile(folder.resolve("starts"));
         for (TestHome home : homes) {
@@ -45,7 +44,7 @@ final class FeatureGroup implements AutoCloseable {
             home.configure("org.consort.node", "name = " + home.name(), "properties = " + PROPERTIES.get(number));
             home.addToGroup("features.unprotected = true");
             Jars.frameworkProbe(Files.createDirectories(home.folder().resolve("deploy")));
-            nodes.add(new FeatureNode(home, prefixes.apply(number)));
+            nodes.add(new FeatureNode(home, cluster, number + 1));
         }
     }
 
@@ -175,9 +174,7 @@ final class FeatureGroup implements AutoCloseable {
     }
 
     @Override
-    public void close() throws InterruptedException {
-        for (FeatureNode node : nodes) {
-            node.kill();
-        }
+    public void close() {
+        cluster.close();
     }
 }

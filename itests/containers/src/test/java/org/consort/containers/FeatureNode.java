@@ -1,21 +1,16 @@
 package org.consort.containers;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.StringReader;
-import java.lang.ProcessBuilder.Redirect;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
@@ -26,6 +21,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.consort.processes.NodeProcess;
+import org.consort.processes.ProcessCluster;
+import org.consort.processes.Program;
+import org.consort.processes.Program.Result;
 
 /**
  * A container in its own process, to which features are deployed. Commands go straight to the socket of its shell: that also reaches into a
@@ -42,8 +41,9 @@ final class FeatureNode {
 
     final TestHome home;
 
-    private final List<String> prefix;
-    private Process process;
+    final int host;
+    private final ProcessCluster cluster;
+    private NodeProcess node;
 
     /** What the plug-in of a {@link TestFeature} can be told to do. */
     enum Behaviour {
@@ -58,19 +58,19 @@ final class FeatureNode {
     /** A shell command that may still be running. */
     record Command(StringBuffer output, CompletableFuture<Integer> code) {
 
-        ConsortScript.Result result() throws InterruptedException {
+        Result result() throws InterruptedException {
             try {
-                return new ConsortScript.Result(code.get(ANSWER_SECONDS, TimeUnit.SECONDS), output.toString());
+                return new Result(code.get(ANSWER_SECONDS, TimeUnit.SECONDS), output.toString());
             } catch (ExecutionException | TimeoutException e) {
                 throw new AssertionError("a command has not ended; it printed: " + output, e);
             }
         }
     }
 
-    /** The prefix is put before the command that starts the container. */
-    FeatureNode(TestHome home, List<String> prefix) {
+    FeatureNode(TestHome home, ProcessCluster cluster, int host) {
         this.home = home;
-        this.prefix = prefix;
+        this.cluster = cluster;
+        this.host = host;
     }
 
     String name() {
@@ -80,45 +80,34 @@ final class FeatureNode {
     // ---- the process
 
     void start() throws IOException {
-        List<String> command = new ArrayList<>(prefix);
-        Path script = ConsortScript.distribution().resolve("bin/consort");
-        command.addAll(List.of(script.toString(), "run", "--home", home.folder().toString()));
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(Redirect.appendTo(console().toFile()));
-        builder.environment().put("CONSORT_OPTS", JVM_OPTIONS);
-        process = builder.start();
-    }
-
-    /** Where the output of its processes is. This is outside the home, whose disk may be full. */
-    Path console() {
-        return home.folder().resolveSibling(name() + ".out");
+        // The output is kept outside the home, whose disk may be full.
+        Program run = ConsortScript.program("run", "--home", home.folder())
+                .env("CONSORT_OPTS", JVM_OPTIONS)
+                .limitOpenFiles(1024)
+                .outputTo(home.folder().resolveSibling(name() + ".out"));
+        node = cluster.start(host, run, line -> {});
     }
 
     boolean isRunning() {
-        return process != null && process.isAlive();
+        return node != null && node.process().isAlive();
     }
 
-    void stop() throws Exception {
-        process.destroy();
-        Await.until(name() + " has stopped", () -> !isRunning(), home::log);
+    void stop() {
+        node.stop();
     }
 
-    void kill() throws InterruptedException {
-        if (isRunning()) {
-            process.destroyForcibly().waitFor();
-        }
+    void kill() {
+        cluster.kill(node);
     }
 
     /** Sends a signal such as {@code STOP} or {@code CONT}. */
     void signal(String signal) throws IOException, InterruptedException {
-        Process kill = new ProcessBuilder("/bin/sh", "-c", "kill -" + signal + " " + process.pid()).start();
-        assertEquals(0, kill.waitFor(), name() + " is not running");
+        NodeProcess.signal(signal, node.process().toHandle());
     }
 
     // ---- the shell
 
-    ConsortScript.Result shell(String command) throws InterruptedException {
+    Result shell(String command) throws InterruptedException {
         return begin(command).result();
     }
 
@@ -175,7 +164,7 @@ final class FeatureNode {
 
     /** The values of {@link org.consort.containers.load.FrameworkProbe#position}; empty unless the node is an active member. */
     Map<String, String> position() throws IOException, InterruptedException {
-        ConsortScript.Result answer = shell("test:position");
+        Result answer = shell("test:position");
         Properties lines = new Properties();
         lines.load(new StringReader(answer.code() == 0 ? answer.output() : ""));
         Map<String, String> position = new TreeMap<>();

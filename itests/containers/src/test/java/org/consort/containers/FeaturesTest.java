@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 import org.consort.containers.FeatureNode.Behaviour;
 import org.consort.containers.FeatureNode.Command;
 import org.consort.containers.ReplicatedServiceTest.Teller;
+import org.consort.processes.Await;
+import org.consort.processes.ProcessCluster;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -63,7 +65,7 @@ class FeaturesTest {
     void provide_a_group() throws Exception {
         if (shared.isEmpty()) {
             List<TestHome> homes = TestHome.make(Files.createTempDirectory(folder, ""), "a", "b", "c");
-            shared = Optional.of(new FeatureGroup(homes, number -> List.of()));
+            shared = Optional.of(new FeatureGroup(homes, ProcessCluster.onLoopback()));
             shared.get().found();
             shop = next("shop");
             shared.get().named("a").deploy("install", shop, "").result().expect(0);

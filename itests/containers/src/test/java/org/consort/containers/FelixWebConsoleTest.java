@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -15,33 +13,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
-import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The Apache Felix Web Console of a real container, in a real browser. */
 @Tag("full")
-class FelixWebConsoleTest {
+class FelixWebConsoleTest extends ContainerFixture {
 
     private static final String GROUP = "etc/org.consort.group-" + TestHome.GROUP + ".cfg";
 
-    @TempDir
-    private Path folder;
-
-    private List<TestHome> homes = List.of();
-
-    @AfterEach
-    void stopAll() throws Exception {
-        for (TestHome home : homes) {
-            home.run("stop", "--force");
-        }
-    }
-
     @Test
     void a_stack_that_is_picked_in_its_configuration_page_is_gone_over_to_by_the_group() throws Exception {
-        int port = freePort();
+        int port = TestHome.freePort();
         String address = "127.0.0.1:" + port + "/system/console/";
         // Before the containers: without a browser there is nothing to start them for.
         try (Browser browser = new Browser()) {
@@ -107,12 +91,6 @@ class FelixWebConsoleTest {
                     .statusCode();
         } catch (IOException e) {
             return 0;
-        }
-    }
-
-    private static int freePort() throws Exception {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return free.getLocalPort();
         }
     }
 }

@@ -5,22 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.consort.processes.Await;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** An operator at one of three containers, whose group can order nothing since the two others are silent without being proven dead. */
 @Tag("full")
-class ForcedStackTest {
-
-    @TempDir
-    private Path folder;
-
-    private List<TestHome> homes = List.of();
+class ForcedStackTest extends ContainerFixture {
 
     @BeforeEach
     void startThree() throws Exception {
@@ -35,20 +28,6 @@ class ForcedStackTest {
             home.run("start").expect(0);
         }
         Await.until("all in one view", () -> members(homes.get(0)) == 3, homes.get(2)::log);
-    }
-
-    @AfterEach
-    void stopAll() throws Exception {
-        for (TestHome home : homes) {
-            signal("CONT", home);
-            home.run("stop", "--force");
-        }
-    }
-
-    private static void signal(String name, TestHome home) throws IOException, InterruptedException {
-        new ProcessBuilder("sh", "-c", "kill -" + name + " " + home.pid())
-                .start()
-                .waitFor();
     }
 
     private static int members(TestHome home) throws IOException, InterruptedException {
@@ -66,8 +45,8 @@ class ForcedStackTest {
                 .expect(1)
                 .says("not stuck")
                 .says("--insist");
-        signal("STOP", a);
-        signal("STOP", b);
+        a.signal("STOP");
+        b.signal("STOP");
         Await.until("it says that it is blocked", () -> state(c).contains("BLOCKED"), c::log);
 
         c.run("shell", "stack set quorum --wait 3").expect(1).says("no outcome within 3 s");
@@ -85,8 +64,8 @@ class ForcedStackTest {
         c.run("shell", "submit alone").expect(0);
         assertTrue(c.log().contains("FORCED line="), c.log());
 
-        signal("CONT", a);
-        signal("CONT", b);
+        a.signal("CONT");
+        b.signal("CONT");
         for (TestHome home : homes) {
             Await.until(
                     home.name() + " is in the forced group",
@@ -101,7 +80,7 @@ class ForcedStackTest {
 
     private static void followsItsOwnAdvice(TestHome home, List<TestHome> silent) throws Exception {
         for (TestHome other : silent) {
-            signal("STOP", other);
+            other.signal("STOP");
         }
         Await.until("it names a command", () -> home.run("status").output().contains("--force"), home::log);
 
@@ -111,10 +90,6 @@ class ForcedStackTest {
 
         home.run("shell", "submit again").expect(0);
         assertEquals(1, members(home));
-        // They would wait for a view of their own if they were stopped now.
-        for (TestHome other : silent) {
-            signal("KILL", other);
-        }
     }
 
     private static String state(TestHome home) throws IOException, InterruptedException {

@@ -12,6 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consort.containers.FeatureNode.Behaviour;
 import org.consort.containers.FeatureNode.Command;
+import org.consort.processes.ProcessCluster;
+import org.consort.processes.Program;
+import org.consort.processes.Program.Result;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,10 +51,12 @@ class FullDiskDeploymentTest {
     void install_a_feature() throws Exception {
         for (int number = 0; number < 3; number++) {
             Path disk = Files.createDirectory(folder.resolve("home" + number));
-            run("mount", "-t", "tmpfs", "-o", "size=48m,mode=700", "consort-test", disk.toString());
+            Program.of("mount", "-t", "tmpfs", "-o", "size=48m,mode=700", "consort-test", disk)
+                    .run()
+                    .expect(0);
             disks.add(disk);
         }
-        group = new FeatureGroup(TestHome.make(folder, "a", "b", "c"), number -> List.of());
+        group = new FeatureGroup(TestHome.make(folder, "a", "b", "c"), ProcessCluster.onLoopback());
         group.found();
         String[] names = group.awaitIdle().get("members").split(",", -1);
         oldest = group.named(names[0]);
@@ -68,7 +73,7 @@ class FullDiskDeploymentTest {
             group.close();
         }
         for (Path disk : disks) {
-            run("umount", "--lazy", disk.toString());
+            Program.of("umount", "--lazy", disk).run().expect(0);
         }
     }
 
@@ -89,7 +94,7 @@ class FullDiskDeploymentTest {
 
     @Test
     void before_the_member_starts_the_new_version() throws Exception {
-        ConsortScript.Result result = updateAndFill(youngest, oldest);
+        Result result = updateAndFill(youngest, oldest);
 
         assertRunsAlsoAfterRestart(result.code() == 0 ? next : previous, oldest);
     }
@@ -111,7 +116,7 @@ class FullDiskDeploymentTest {
     }
 
     /** Fills the disk of one member while another one is starting the new version. */
-    private ConsortScript.Result updateAndFill(FeatureNode starting, FeatureNode full) throws Exception {
+    private Result updateAndFill(FeatureNode starting, FeatureNode full) throws Exception {
         Path order = starting.order(next, Behaviour.BLOCK);
         Command update = oldest.deploy("update", next, "");
         group.awaitStart(next, starting);
@@ -123,7 +128,7 @@ class FullDiskDeploymentTest {
     /** The members must run the version while the disk is still full. The restart shows that the member's files are intact. */
     private void assertRunsAlsoAfterRestart(TestFeature version, FeatureNode full) throws Exception {
         group.assertRuns(version);
-        group.close();
+        group.nodes.forEach(FeatureNode::kill);
         Files.delete(full.home.folder().resolve("filler"));
         group.startStopped();
         group.assertRuns(version);
@@ -140,10 +145,5 @@ class FullDiskDeploymentTest {
             });
         }
         return filler;
-    }
-
-    private void run(String... command) throws IOException, InterruptedException {
-        ConsortScript.run(new ProcessBuilder(command), folder.resolve("command.out"), 30)
-                .expect(0);
     }
 }

@@ -19,14 +19,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Containers of which nothing is used but HTTP. */
 @Tag("full")
-class HttpTest {
+class HttpTest extends ContainerFixture {
 
     private static final Path DOCS = Path.of("../../docs");
     private static final String DOCUMENTED = "http://127.0.0.1:7880/v1/groups/main";
@@ -34,12 +33,8 @@ class HttpTest {
 
     private static final String PASSWORD = "0123456789abcdef0123456789abcdef";
 
-    @TempDir
-    private Path folder;
-
     private final HttpClient client = HttpClient.newHttpClient();
     private final List<String> servers = new ArrayList<>();
-    private List<TestHome> homes = List.of();
 
     private void start(String... names) throws Exception {
         homes = TestHome.make(folder, names);
@@ -65,13 +60,6 @@ class HttpTest {
                 () -> ask(new Curl("GET", servers.get(0) + GROUPS + "/members", ""))
                         .contains('"' + names[names.length - 1] + '"'),
                 homes.get(0)::log);
-    }
-
-    @AfterEach
-    void stopAll() throws Exception {
-        for (TestHome home : homes) {
-            home.run("stop", "--force");
-        }
     }
 
     private String ask(Curl request) throws IOException, InterruptedException {
@@ -118,9 +106,7 @@ class HttpTest {
         String call = GROUPS + "/services/notes/add?id=note-1";
         String added = ask(new Curl("POST", servers.get(0) + call, "[\"tea\"]"));
         JsonNode first = submit(0, "order-1", "two chairs");
-        ProcessHandle killed = ProcessHandle.of(homes.get(0).pid()).orElseThrow();
-        killed.destroyForcibly();
-        killed.onExit().join();
+        homes.get(0).kill();
 
         assertEquals(first, submit(1, "order-1", "two chairs"));
         submit(1, "end", "that is all");

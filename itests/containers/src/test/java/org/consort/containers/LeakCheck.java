@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.consort.processes.Await;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.wiring.BundleWiring;
 
@@ -78,17 +79,11 @@ final class LeakCheck {
                         && files() <= files + FILES_SLACK
                         && mappings() <= mappings
                         && directBytes() <= directBytes + DIRECT_SLACK_BYTES,
-                () -> {
-                    try {
-                        return loadersAlive() + " of " + loaders.size() + " class loaders live, threads " + threads
-                                + " → " + threads() + " " + names() + ", mapped " + mappings + " → " + mappings()
-                                + ", files " + files + " → " + files()
-                                + ", direct memory " + directBytes
-                                + " → " + directBytes();
-                    } catch (IOException e) {
-                        return e.toString();
-                    }
-                });
+                () -> loadersAlive() + " of " + loaders.size() + " class loaders live, threads " + threads
+                        + " → " + threads() + " " + names() + ", mapped " + mappings + " → " + mappings()
+                        + ", files " + files + " → " + files()
+                        + ", direct memory " + directBytes
+                        + " → " + directBytes());
     }
 
     private static List<String> names() {

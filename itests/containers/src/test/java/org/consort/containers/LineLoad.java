@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consort.demo.DriverConnection;
+import org.consort.processes.Await;
 
 /**
  * Load from all members at once, by the demo's bundle: each submits lines as fast as they are decided, until it gets the command to stop. Each line

@@ -2,8 +2,7 @@ package org.consort.containers;
 
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
-import org.osgi.framework.InvalidSyntaxException;
+import org.consort.processes.Await;
 
 /**
  * A user's bundles, one in each container, that use a model all the time and count what they did.
@@ -20,14 +19,8 @@ record LoadBundles(List<EmbeddedContainer> containers, String name, String done)
         return ask(of, "report");
     }
 
-    @SuppressWarnings("unchecked")
     Map<String, String> ask(EmbeddedContainer container, String command) {
-        try {
-            Function<String, Map<String, String>> user = container.service(Function.class, "(test=" + name + ")");
-            return user.apply(command);
-        } catch (InvalidSyntaxException e) {
-            throw new IllegalStateException(e);
-        }
+        return container.askBundle(name, command);
     }
 
     long number(EmbeddedContainer container, String what) {

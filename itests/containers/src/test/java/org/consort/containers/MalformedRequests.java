@@ -10,6 +10,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
+import org.consort.processes.Await;
 
 /** Invalid requests, generated from a seed: each has to be refused, and the server has to continue. */
 final class MalformedRequests {

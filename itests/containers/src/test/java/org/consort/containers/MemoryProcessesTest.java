@@ -1,27 +1,11 @@
 package org.consort.containers;
 
-import java.nio.file.Path;
-import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The shared memory of containers in separate processes, by the shell, while one of them is killed. */
 @Tag("full")
-class MemoryProcessesTest {
-
-    @TempDir
-    private Path folder;
-
-    private List<TestHome> homes = List.of();
-
-    @AfterEach
-    void stopAll() throws Exception {
-        for (TestHome home : homes) {
-            home.run("stop", "--force");
-        }
-    }
+class MemoryProcessesTest extends ContainerFixture {
 
     @Test
     void the_shell_reads_and_writes_and_nothing_is_lost_with_a_member_that_is_killed() throws Exception {
@@ -41,7 +25,7 @@ class MemoryProcessesTest {
                 .says("olleh");
         b.run("shell", "memory add board 8 41 --type int").expect(0).says("BEFORE");
 
-        ProcessHandle.of(a.pid()).orElseThrow().destroyForcibly();
+        a.signal("KILL");
 
         b.run("shell", "memory add board 8 1 --type int").expect(0).says("41");
         b.run("shell", "memory write board 8 7 --type int --if 5").expect(1).says("the value is 42, not 5");

@@ -27,6 +27,7 @@ import org.consort.collectives.Collectives;
 import org.consort.collectives.Communicator;
 import org.consort.collectives.FailureMode;
 import org.consort.collectives.Reduction;
+import org.consort.processes.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,8 +75,7 @@ class MessagingTest {
             long before = rounds.get();
             Await.until(
                     "progress over " + path,
-                    () -> rounds.get() > before + 10 || workers.stream().anyMatch(Future::isDone),
-                    () -> "");
+                    () -> rounds.get() > before + 10 || workers.stream().anyMatch(Future::isDone));
         }
         isDone = true;
         for (Future<?> worker : workers) {
@@ -99,7 +99,7 @@ class MessagingTest {
             settings = settings.seeds(group.joined().join().oldest().addresses().get("tcp"));
         }
         Await.until(
-                "one view", () -> groups.stream().allMatch(group -> group.view().size() == 3), () -> "");
+                "one view", () -> groups.stream().allMatch(group -> group.view().size() == 3));
         return groups;
     }
 

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.jar.JarFile;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
+import org.consort.processes.Program;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -145,14 +146,14 @@ class ModulePathTest {
                                 classes,
                                 descriptor.toString(),
                                 source.toString()));
-        ProcessBuilder java = new ProcessBuilder(
-                System.getProperty("java.home") + "/bin/java",
-                "-Dconsort.data=" + folder,
-                "-p",
-                path + File.pathSeparator + classes,
-                "-m",
-                "shop/shop.Shop");
-        ConsortScript.run(java, folder.resolve("output"), 60)
+        Program.jdk(
+                        "java",
+                        "-Dconsort.data=" + folder,
+                        "-p",
+                        path + File.pathSeparator + classes,
+                        "-m",
+                        "shop/shop.Shop")
+                .run()
                 .expect(0)
                 .says("Item[count=12]")
                 .says("revision");

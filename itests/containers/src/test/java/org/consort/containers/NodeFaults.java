@@ -5,7 +5,8 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.consort.containers.faults.HostNetwork;
+import org.consort.processes.Await;
+import org.consort.processes.HostNetwork;
 
 /** The faults of a group that has a host for each member. */
 final class NodeFaults {
@@ -21,16 +22,16 @@ final class NodeFaults {
     private final HostNetwork network;
     private final Map<FeatureNode, Fault> faults = new LinkedHashMap<>();
 
-    NodeFaults(FeatureGroup group, HostNetwork network) {
+    NodeFaults(FeatureGroup group) {
         this.group = group;
-        this.network = network;
+        this.network = group.cluster.network();
     }
 
     void inflict(Fault fault, FeatureNode victim) throws IOException, InterruptedException {
         switch (fault) {
             case KILL -> victim.kill();
             case PAUSE -> victim.signal("STOP");
-            case PARTITION -> network.moveToOtherSwitch(host(victim));
+            case PARTITION -> network.moveToOtherSwitch(victim.host);
         }
         faults.put(victim, fault);
     }
@@ -45,8 +46,7 @@ final class NodeFaults {
 
     /** Lets the faults last for this time, and ends them. */
     void healAfter(Duration duration) throws Exception {
-        long end = System.nanoTime() + duration.toNanos();
-        Await.until("the end of the faults", () -> System.nanoTime() > end, () -> "");
+        Await.elapse(duration);
         heal();
     }
 
@@ -56,13 +56,9 @@ final class NodeFaults {
             switch (faults.get(victim)) {
                 case KILL -> victim.start();
                 case PAUSE -> victim.signal("CONT");
-                case PARTITION -> network.connect(host(victim));
+                case PARTITION -> network.connect(victim.host);
             }
         }
         faults.clear();
-    }
-
-    private int host(FeatureNode node) {
-        return group.nodes.indexOf(node) + 1;
     }
 }

@@ -13,16 +13,15 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The answers that probes get while a container starts, and when its protocol fails. */
 @Tag("full")
-class ProbeTest {
+class ProbeTest extends ContainerFixture {
 
     /** Two probes in a row fail only if nobody answers for as long as the shipped {@code livenessProbe} waits between them. */
     private static final long FORGIVEN_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -34,9 +33,6 @@ class ProbeTest {
 
     private final HttpClient client = HttpClient.newHttpClient();
     private long answeredNanos;
-
-    @TempDir
-    private Path folder;
 
     private int status(int port, String probe) throws InterruptedException {
         URI address = URI.create("http://127.0.0.1:" + port + "/health/" + probe);
@@ -54,57 +50,48 @@ class ProbeTest {
 
     @Test
     void a_node_is_live_from_the_start_and_ready_when_its_group_has_formed() throws Exception {
-        TestHome home = TestHome.make(folder, "a").get(0);
+        TestHome home = singleHome();
         int port = TestHome.freePort();
         home.configure("org.consort.http", "port = " + port);
         // An editor may leave a space after the name.
         home.configure("org.consort.group-" + TestHome.GROUP, "name = " + TestHome.GROUP + " ");
-        try {
-            home.run("start", "--wait", "0");
-            Await.until("an answer", () -> status(port, "live") == 200, home::log);
-            assertEquals(503, status(port, "ready"));
+        home.run("start", "--wait", "0");
+        Await.until("an answer", () -> status(port, "live") == 200, home::log);
+        assertEquals(503, status(port, "ready"));
 
-            answeredNanos = System.nanoTime();
-            Await.until(
-                    "ready",
-                    () -> {
-                        if (status(port, "live") == 200) {
-                            answeredNanos = System.nanoTime();
-                        }
-                        assertTrue(System.nanoTime() - answeredNanos < FORGIVEN_NANOS, "nobody has answered for long");
-                        return status(port, "ready") == 200;
-                    },
-                    home::log);
-        } finally {
-            home.run("stop", "--force");
-        }
+        answeredNanos = System.nanoTime();
+        Await.until(
+                "ready",
+                () -> {
+                    if (status(port, "live") == 200) {
+                        answeredNanos = System.nanoTime();
+                    }
+                    assertTrue(System.nanoTime() - answeredNanos < FORGIVEN_NANOS, "nobody has answered for long");
+                    return status(port, "ready") == 200;
+                },
+                home::log);
     }
 
     /** Felix HTTP once stopped in two threads at once, or a node waited 5 s for its port: it depended on the order of two listeners. */
     @Test
     void the_server_moves_to_another_port_and_stops_without_delay_or_error() throws Exception {
-        TestHome home = TestHome.make(folder, "a").get(0);
-        try {
-            for (int start = 0; start < 3; start++) {
-                int first = TestHome.freePort();
-                home.configure("org.consort.http", "port = " + first);
-                home.run("start", "--wait", "60").expect(0);
-                Await.until("ready", () -> status(first, "ready") == 200, home::log);
+        TestHome home = singleHome();
+        for (int start = 0; start < 3; start++) {
+            int first = TestHome.freePort();
+            home.configure("org.consort.http", "port = " + first);
+            home.run("start", "--wait", "60").expect(0);
+            Await.until("ready", () -> status(first, "ready") == 200, home::log);
 
-                int second = TestHome.freePort();
-                home.configure("org.consort.http", "port = " + second);
-                Await.until("the first port closes", () -> statusUnlessMissing(first) == NOBODY, home::log);
-                assertTimeout(
-                        LESS_THAN_A_TIMEOUT,
-                        () -> Await.until(
-                                "the second port opens", () -> statusUnlessMissing(second) == 200, home::log));
+            int second = TestHome.freePort();
+            home.configure("org.consort.http", "port = " + second);
+            Await.until("the first port closes", () -> statusUnlessMissing(first) == NOBODY, home::log);
+            assertTimeout(
+                    LESS_THAN_A_TIMEOUT,
+                    () -> Await.until("the second port opens", () -> statusUnlessMissing(second) == 200, home::log));
 
-                assertTimeout(LESS_THAN_A_TIMEOUT, () -> home.run("stop")).expect(0);
-            }
-            assertFalse(home.log().contains("ERROR") || home.log().contains("did not start within"), home::log);
-        } finally {
-            home.run("stop", "--force");
+            assertTimeout(LESS_THAN_A_TIMEOUT, () -> home.run("stop")).expect(0);
         }
+        assertFalse(home.log().contains("ERROR") || home.log().contains("did not start within"), home::log);
     }
 
     /** Clients do not repeat a request after status 404. */
@@ -116,65 +103,51 @@ class ProbeTest {
 
     @Test
     void a_killed_node_does_not_open_its_old_port_without_the_access_check() throws Exception {
-        TestHome home = TestHome.make(folder, "a").get(0);
+        TestHome home = singleHome();
         int port = TestHome.freePort();
         home.configure("org.consort.http", "port = " + port);
-        try {
-            home.run("start", "--wait", "60").expect(0);
-            Await.until("ready", () -> status(port, "ready") == 200, home::log);
-            ProcessHandle killed = ProcessHandle.of(home.pid()).orElseThrow();
-            killed.destroyForcibly();
-            killed.onExit().join();
+        home.run("start", "--wait", "60").expect(0);
+        Await.until("ready", () -> status(port, "ready") == 200, home::log);
+        home.kill();
 
-            home.configure("org.consort.http", "port = " + TestHome.freePort(), "prot = 1");
-            home.run("start", "--wait", "60").says("'prot'");
+        home.configure("org.consort.http", "port = " + TestHome.freePort(), "prot = 1");
+        home.run("start", "--wait", "60").says("'prot'");
 
-            assertEquals(NOBODY, status(port, "live"));
-        } finally {
-            home.run("stop", "--force");
-        }
+        assertEquals(NOBODY, status(port, "live"));
     }
 
     @Test
     void a_protocol_that_orders_nothing_or_throws_is_reported_with_what_helps() throws Exception {
-        TestHome home = TestHome.make(folder, "a").get(0);
+        TestHome home = singleHome();
         int port = TestHome.freePort();
         home.configure("org.consort.http", "port = " + port);
         Jars.faultyProtocol(Files.createDirectories(home.folder().resolve("deploy")));
-        try {
-            home.run("start", "--wait", "60").expect(0);
-            Await.until(
-                    "the protocol",
-                    () -> home.run("shell", "stack list").output().contains("faulty"),
-                    home::log);
-            home.run("shell", "stack set faulty window.bytes=90000").expect(0);
+        home.run("start", "--wait", "60").expect(0);
+        Await.until(
+                "the protocol", () -> home.run("shell", "stack list").output().contains("faulty"), home::log);
+        home.run("shell", "stack set faulty window.bytes=90000").expect(0);
 
-            stall(home, port);
-            assertEquals(200, status(port, "live"));
-            String command = home.advice();
-            home.run("status").expect(2).says("BLOCKED").says("nothing was ordered for 5 s");
-            home.run("doctor").expect(1).says("nothing was ordered for 5 s").says(command);
-            assertTrue(
-                    home.log()
-                            .lines()
-                            .anyMatch(line -> line.matches(".*WARN.*CONSORT-H306.*") && line.contains(command)),
-                    home::log);
+        stall(home, port);
+        assertEquals(200, status(port, "live"));
+        String command = home.advice();
+        home.run("status").expect(2).says("BLOCKED").says("nothing was ordered for 5 s");
+        home.run("doctor").expect(1).says("nothing was ordered for 5 s").says(command);
+        assertTrue(
+                home.log().lines().anyMatch(line -> line.matches(".*WARN.*CONSORT-H306.*") && line.contains(command)),
+                home::log);
 
-            home.run("shell", command + " --yes").expect(0);
-            home.run("shell", "submit again").expect(0);
-            home.run("shell", "stack show").says("faulty{window.bytes=90000}");
+        home.run("shell", command + " --yes").expect(0);
+        home.run("shell", "submit again").expect(0);
+        home.run("shell", "stack show").says("faulty{window.bytes=90000}");
 
-            Files.createFile(home.folder().resolve("throw"));
-            home.run("shell", "submit fatal");
-            Await.until(
-                    "the previous protocol",
-                    () -> home.run("shell", "stack show").output().contains("ring over"),
-                    home::log);
-            assertTrue(home.log().contains("protocol 'faulty' (bundle test-faulty"), home::log);
-            home.run("shell", "submit again").expect(0);
-        } finally {
-            home.run("stop", "--force");
-        }
+        Files.createFile(home.folder().resolve("throw"));
+        home.run("shell", "submit fatal");
+        Await.until(
+                "the previous protocol",
+                () -> home.run("shell", "stack show").output().contains("ring over"),
+                home::log);
+        assertTrue(home.log().contains("protocol 'faulty' (bundle test-faulty"), home::log);
+        home.run("shell", "submit again").expect(0);
     }
 
     /** Makes the protocol of a ready node stall, and waits until the node is not ready. */

@@ -9,31 +9,17 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.consort.processes.Await;
+import org.consort.processes.Program.Result;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Containers as separate processes, run by the script that people run. */
 @Tag("full")
-class ProcessesTest {
-
-    @TempDir
-    private Path folder;
-
-    private final List<TestHome> homes = new ArrayList<>();
-
-    @AfterEach
-    void stopAll() throws Exception {
-        for (TestHome home : homes) {
-            home.run("stop", "--force");
-        }
-    }
+class ProcessesTest extends ContainerFixture {
 
     @Test
     void start_waits_for_the_group_and_status_tells_all_three_states() throws Exception {
@@ -62,11 +48,11 @@ class ProcessesTest {
     void a_container_that_does_not_answer_is_not_waited_for() throws Exception {
         TestHome home = make("a").get(0);
         home.run("start").expect(0);
-        signal("STOP", home.pid());
+        home.signal("STOP");
 
         home.run("status").expect(2).says("did not answer");
 
-        signal("CONT", home.pid());
+        home.signal("CONT");
         home.run("status").expect(0);
     }
 
@@ -106,7 +92,7 @@ class ProcessesTest {
         Await.until(
                 "the second one says what keeps it out",
                 () -> {
-                    ConsortScript.Result now = two.get(1).run("status");
+                    Result now = two.get(1).run("status");
                     return now.code() == 2 && now.output().contains("name");
                 },
                 two.get(1)::log);
@@ -127,7 +113,7 @@ class ProcessesTest {
 
     @Test
     void protection_is_not_removed_without_a_token() throws Exception {
-        homes.addAll(TestHome.create(folder, "a"));
+        homes = TestHome.create(folder, "a");
         TestHome home = homes.get(0);
         int port = TestHome.freePort();
         home.configure("org.consort.http", "port = " + port);
@@ -183,34 +169,20 @@ class ProcessesTest {
     }
 
     /** The disk, and all processes that the script has started, are gone when it ends. */
-    private ConsortScript.Result onSmallDisk(String script) throws Exception {
+    private Result onSmallDisk(String script) throws Exception {
         Path disk = Files.createDirectories(folder.resolve("disk"));
-        ProcessBuilder shell = new ProcessBuilder(
-                "env",
-                "unshare",
-                "--pid",
-                "--kill-child",
-                "--mount-proc",
-                "sh",
-                "-c",
-                "mount -t tmpfs -o size=2m tmpfs \"$HOME\" || exit\n" + script,
-                ConsortScript.distribution().resolve("bin/consort").toString());
-        shell.environment().remove("XDG_CONFIG_HOME");
-        shell.environment().putAll(Map.of("HOME", disk.toString(), "CONSORT_HOME", disk + "/a"));
-        return ConsortScript.run(shell, folder.resolve("output"), 120);
+        String mount = "mount -t tmpfs -o size=2m tmpfs \"$HOME\" || exit\n";
+        return ConsortScript.program()
+                .prefix("env", "unshare", "--pid", "--kill-child", "--mount-proc", "sh", "-c", mount + script)
+                .unset("XDG_CONFIG_HOME")
+                .env("HOME", disk)
+                .env("CONSORT_HOME", disk + "/a")
+                .run();
     }
 
     private List<TestHome> make(String... names) throws Exception {
-        homes.addAll(TestHome.make(folder, names));
+        homes = TestHome.make(folder, names);
         return homes;
-    }
-
-    private static void signal(String name, long pid) throws Exception {
-        assertEquals(
-                0,
-                new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid)
-                        .start()
-                        .waitFor());
     }
 
     private static int count(String text, String part) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import org.consort.Group;
 import org.consort.GroupSettings;
@@ -17,6 +18,7 @@ import org.consort.database.machine.DatabaseFactory;
 import org.consort.host.ConsortNode;
 import org.consort.host.modules.HostModules;
 import org.consort.host.runtime.JvmEnvironment;
+import org.consort.processes.Await;
 import org.consort.ring.RingFactory;
 import org.consort.tcp.TcpTransportFactory;
 import org.consort.testkit.sim.InterceptedProtocol;
@@ -110,7 +112,7 @@ class ProtocolHangTest {
         return group.state() == Group.State.ACTIVE && group.view().size() == nodes.size();
     }
 
-    private void await(String what, Await.Condition condition) throws Exception {
+    private void await(String what, Callable<Boolean> condition) throws Exception {
         Await.until(
                 what,
                 condition,

@@ -18,7 +18,10 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.consort.containers.FeatureNode.Behaviour;
 import org.consort.containers.FeatureNode.Command;
-import org.consort.containers.faults.HostNetwork;
+import org.consort.processes.Await;
+import org.consort.processes.HostNetwork;
+import org.consort.processes.ProcessCluster;
+import org.consort.processes.Program.Result;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -57,7 +60,7 @@ class RandomDeploymentsTest {
         REFUSED,
         UNKNOWN;
 
-        static Answer of(ConsortScript.Result result) {
+        static Answer of(Result result) {
             if (result.code() == 0) {
                 return COMMITTED;
             } else if (result.code() == FeatureNode.NO_ANSWER || result.output().contains("outcome unknown")) {
@@ -106,10 +109,9 @@ class RandomDeploymentsTest {
         // The archive of classes shortens each restart.
         ConsortScript.run("prepare").expect(0);
         features = new ThirdPartyFeatures(folder);
-        try (HostNetwork network = new HostNetwork(SIZE);
-                FeatureGroup members = new FeatureGroup(homes(), number -> network.prefix(number + 1))) {
+        try (FeatureGroup members = new FeatureGroup(homes(), ProcessCluster.inNamespaces(SIZE))) {
             group = members;
-            faults = new NodeFaults(group, network);
+            faults = new NodeFaults(group);
             group.found();
             for (int number = 1; number <= DEPLOYMENTS; number++) {
                 deploy(number);
@@ -144,7 +146,7 @@ class RandomDeploymentsTest {
         if (disturbed) {
             disturb(command, submitter);
         }
-        ConsortScript.Result result = command.result();
+        Result result = command.result();
         Answer answer = Answer.of(result);
         // On a busy machine, members are also suspected without a fault.
         checkAnswer(
@@ -255,7 +257,7 @@ class RandomDeploymentsTest {
     // ---- checks
 
     /** A flawed change never commits. Without a fault, a sound one always does. */
-    private static void checkAnswer(Change change, ConsortScript.Result result, boolean disturbed) {
+    private static void checkAnswer(Change change, Result result, boolean disturbed) {
         if (!disturbed) {
             Answer expected = change.flaw() == Flaw.NONE ? Answer.COMMITTED : Answer.ROLLED_BACK;
             assertEquals(expected, Answer.of(result), change + ": " + result.output());

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,46 +13,28 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.function.IntBinaryOperator;
 import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
+import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.osgi.framework.Bundle;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceException;
 import org.osgi.framework.ServiceRegistration;
 
 /** Services that a user's bundle has replicated by service properties: their bundles are updated, their members killed. */
 @Tag("full")
-class ReplicatedServiceTest {
+class ReplicatedServiceTest extends ContainerFixture {
 
     private static final int TIMES = Integer.getInteger("consort.replacements", 20) / 5;
     private static final int MORE = 50;
     static final Pattern FIRST = Pattern.compile("\"service\":\"hot-standby\".*?\"replicas\":\\[\"(\\w+)");
     private static final Pattern PAIR = Pattern.compile("([a-z.-]+)=(\\{[^}]*}|[^,{}]+)");
-
-    @TempDir
-    private Path folder;
-
-    private final List<EmbeddedContainer> containers = new ArrayList<>();
-    private final List<TestHome> homes = new ArrayList<>();
-
-    @AfterEach
-    void stopAll() throws Exception {
-        for (EmbeddedContainer container : containers) {
-            container.close();
-        }
-        for (TestHome home : homes) {
-            home.run("stop", "--force");
-        }
-    }
 
     /** Reports what it has done. */
     interface Teller {
@@ -64,16 +45,14 @@ class ReplicatedServiceTest {
     void services_of_a_users_bundle_lose_nothing_while_bundles_are_replaced() throws Exception {
         Path jar = Jars.serviceLoad(folder);
         for (TestHome home : TestHome.make(folder, "a", "b", "c")) {
-            EmbeddedContainer container = new EmbeddedContainer(home);
-            containers.add(container);
-            container.add(jar);
+            embed(home, jar);
         }
         List<Teller> tellers = tellers(loads(containers));
         awaitMore(tellers);
         for (int i = 0; i < TIMES; i++) {
-            replace(containers.get(i % 3), "consort-services", Jars.of("consort-services"));
+            containers.get(i % 3).update("consort-services", Jars.of("consort-services"));
             awaitMore(tellers);
-            replace(containers.get(i % 2), "test-teller", jar);
+            containers.get(i % 2).update("test-teller", jar);
             awaitMore(tellers);
         }
         assertNothingLost(tellers, () -> evidence(tellers));
@@ -82,7 +61,7 @@ class ReplicatedServiceTest {
     @Test
     void a_service_goes_on_when_the_process_of_its_primary_is_killed() throws Exception {
         Path jar = Jars.serviceLoad(folder);
-        homes.addAll(TestHome.make(folder, "a", "b", "c"));
+        homes = TestHome.make(folder, "a", "b", "c");
         List<Teller> tellers = new ArrayList<>();
         for (TestHome home : homes) {
             Files.copy(
@@ -100,7 +79,7 @@ class ReplicatedServiceTest {
                 .filter(home -> home.name().equals(first.group(1)))
                 .findFirst()
                 .orElseThrow();
-        ProcessHandle.of(primary.pid()).orElseThrow().destroyForcibly();
+        primary.signal("KILL");
         List<Teller> left = new ArrayList<>(tellers);
         left.remove(homes.indexOf(primary));
         awaitMore(left);
@@ -114,7 +93,7 @@ class ReplicatedServiceTest {
     @Test
     void proxies_follow_the_specification_of_remote_services() throws Exception {
         for (TestHome home : TestHome.make(folder, "a", "b")) {
-            containers.add(new EmbeddedContainer(home));
+            embed(home);
         }
         Map<String, Object> properties = new HashMap<>(Map.of(
                 "service.exported.interfaces", "*",
@@ -211,19 +190,11 @@ class ReplicatedServiceTest {
         registration.setProperties(FrameworkUtil.asDictionary(
                 Map.of("service.exported.interfaces", "*", "service.exported.intents", "osgi.confidential")));
         caller.awaitNoService(IntToLongFunction.class.getName());
-        replace(containers.get(0), "consort-services", Jars.of("consort-services"));
+        containers.get(0).update("consort-services", Jars.of("consort-services"));
         containers
                 .get(0)
                 .register(LongSupplier.class, () -> 7, Map.of("service.exported.interfaces", "*", "factor", 7));
         caller.awaitService(LongSupplier.class.getName(), "(factor=7)");
-    }
-
-    private static void replace(EmbeddedContainer container, String name, Path jar) throws Exception {
-        Bundle bundle = container.bundle(name);
-        try (InputStream in = Files.newInputStream(jar)) {
-            bundle.update(in);
-        }
-        assertEquals(Bundle.ACTIVE, bundle.getState());
     }
 
     /** What {@link Jars#serviceLoad} does in these containers. */
@@ -266,7 +237,7 @@ class ReplicatedServiceTest {
         return all.toString();
     }
 
-    static void assertNothingLost(List<Teller> tellers, Supplier<String> evidence) throws Exception {
+    static void assertNothingLost(List<Teller> tellers, Callable<String> evidence) throws Exception {
         for (Teller teller : tellers) {
             teller.account("stop");
         }

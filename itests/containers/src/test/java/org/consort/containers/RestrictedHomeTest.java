@@ -6,8 +6,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
+import org.consort.processes.Program;
+import org.consort.processes.Program.Result;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -18,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class RestrictedHomeTest {
 
-    private static final long SECONDS = 120;
     private static final int NOBODY = 65_534;
     private static final int SOMEBODY = 65_533;
 
@@ -55,7 +55,7 @@ class RestrictedHomeTest {
     }
 
     /** Runs a command of the script as a user without rights. */
-    private ConsortScript.Result consort(String command) throws IOException, InterruptedException {
+    private Result consort(String command) throws IOException, InterruptedException {
         return as(isRoot() ? user(NOBODY) : "", "dist/bin/consort " + command + " --home größe");
     }
 
@@ -64,16 +64,13 @@ class RestrictedHomeTest {
     }
 
     /** Runs a line of a shell without a locale. This JVM may have none either, so the letters go through a file. */
-    private ConsortScript.Result as(String user, String line) throws IOException, InterruptedException {
+    private Result as(String user, String line) throws IOException, InterruptedException {
         Path script = Files.writeString(folder.resolve("line.sh"), line + "\n");
-        List<String> command = new ArrayList<>(List.of(user.split(" ")));
-        command.removeIf(String::isEmpty);
-        command.addAll(List.of("sh", script.toString()));
-        ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
-        builder.environment().keySet().removeIf(name -> name.startsWith("LC_") || name.equals("LANG"));
-        builder.environment().remove("CONSORT_HOME");
-        builder.environment().put("HOME", folder.toString());
-        return ConsortScript.run(builder, folder.resolve("output"), SECONDS);
+        return Program.of("sh", "-c", "exec " + user + " sh \"$0\"", script)
+                .in(folder)
+                .unset("LC_.*|LANG")
+                .env("HOME", folder)
+                .run();
     }
 
     @Test

@@ -21,6 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.consort.processes.Await;
 
 /** Writes new rows at all nodes over HTTP, and remembers which were acknowledged. It outlives the nodes. */
 final class RowLoad implements AutoCloseable {

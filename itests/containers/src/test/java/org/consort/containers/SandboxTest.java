@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.consort.processes.Program.Result;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,21 +23,14 @@ class SandboxTest {
         sandbox("stop");
     }
 
-    private ConsortScript.Result sandbox(String... words) throws Exception {
-        String[] all = new String[words.length + 3];
-        all[0] = "sandbox";
-        System.arraycopy(words, 0, all, 1, words.length);
-        all[words.length + 1] = "--folder";
-        all[words.length + 2] = folder.resolve("s").toString();
-        return ConsortScript.run(all);
+    private Result sandbox(String... words) throws Exception {
+        return ConsortScript.program("sandbox", words, "--folder", folder.resolve("s"))
+                .run();
     }
 
-    private ConsortScript.Result at(String name, String... words) throws Exception {
-        String[] all = new String[words.length + 2];
-        System.arraycopy(words, 0, all, 0, words.length);
-        all[words.length] = "--home";
-        all[words.length + 1] = folder.resolve("s").resolve(name).toString();
-        return ConsortScript.run(all);
+    private Result at(String name, String... words) throws Exception {
+        return ConsortScript.program(words, "--home", folder.resolve("s").resolve(name))
+                .run();
     }
 
     @Test

@@ -16,20 +16,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.consort.processes.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Many jobs, submitted at all members and run by all, while members are killed at random and started again. Each job records in a file that it was
  * begun; a container in this JVM, which is not killed and runs no jobs, watches what is recorded of them.
  */
 @Tag("full")
-class SchedulerCrashTest {
+class SchedulerCrashTest extends ContainerFixture {
 
     private static final int JOBS = Integer.getInteger("consort.jobs", 1000);
     private static final int KILLS = Integer.getInteger("consort.kills", 6);
@@ -42,20 +41,14 @@ class SchedulerCrashTest {
     /** So many begin within any timeout. */
     private static final int STEP = 20;
 
-    @TempDir
-    private Path folder;
-
     private final Random random = new Random(SEED);
     private final List<CompletableFuture<Void>> clients = new ArrayList<>();
-    private List<TestHome> homes = List.of();
     private volatile boolean stopping;
 
     @AfterEach
     void stopAll() throws Exception {
         stopping = true;
-        for (TestHome home : homes.subList(0, Math.min(3, homes.size()))) {
-            home.run("stop", "--force");
-        }
+        TestHome.destroy(homes);
         awaitClients();
     }
 
@@ -81,7 +74,7 @@ class SchedulerCrashTest {
             witness.awaitService("org.consort.database.Database", "(consort.group=test)");
             // The services are registered before the witness has joined, and the first jobs begin sooner than it joins.
             witness.awaitMembers(homes.size());
-            ask(witness, "watch");
+            witness.askBundle("notary", "watch");
 
             for (int client = 0; client < 3; client++) {
                 clients.add(submitAll(client));
@@ -149,15 +142,13 @@ class SchedulerCrashTest {
                 int some = more;
                 Await.until("more than " + some + " jobs have begun", () -> begun().size() > some, witness::log);
             }
-            Collection<String> jobs = ask(witness, "jobs").values();
+            Collection<String> jobs = witness.askBundle("notary", "jobs").values();
             List<TestHome> busy = homes.stream()
                     .filter(home -> jobs.stream()
                             .anyMatch(job -> job.startsWith("RUNNING") && job.endsWith(" at " + home.name())))
                     .toList();
             TestHome victim = busy.isEmpty() ? homes.get(random.nextInt(3)) : busy.get(random.nextInt(busy.size()));
-            ProcessHandle process = ProcessHandle.of(victim.pid()).orElseThrow();
-            process.destroyForcibly();
-            process.onExit().get(Await.LONG.toSeconds(), TimeUnit.SECONDS);
+            victim.kill();
             System.out.println("killed " + victim.name() + " after " + begun().size() + " jobs");
             victim.run("start", "--wait", "60").expect(0);
         }
@@ -166,13 +157,13 @@ class SchedulerCrashTest {
     private void awaitEnded(EmbeddedContainer witness, int count) throws Exception {
         Await.until(
                 count + " jobs have ended",
-                () -> Integer.parseInt(ask(witness, "report").get("ended")) >= count,
-                () -> ask(witness, "jobs") + witness.log());
+                () -> Integer.parseInt(witness.askBundle("notary", "report").get("ended")) >= count,
+                () -> witness.askBundle("notary", "jobs") + witness.log());
     }
 
     private void check(EmbeddedContainer witness) throws Exception {
-        Map<String, String> report = ask(witness, "report");
-        Map<String, String> jobs = ask(witness, "jobs");
+        Map<String, String> report = witness.askBundle("notary", "report");
+        Map<String, String> jobs = witness.askBundle("notary", "jobs");
         Map<String, Integer> begun = new TreeMap<>();
         begun().forEach(id -> begun.merge(id, 1, Integer::sum));
         long lost =
@@ -210,15 +201,5 @@ class SchedulerCrashTest {
 
     private List<String> begun() throws IOException {
         return Files.exists(runs()) ? Files.readAllLines(runs(), StandardCharsets.UTF_8) : List.of();
-    }
-
-    @SuppressWarnings("unchecked")
-    private static Map<String, String> ask(EmbeddedContainer container, String command) {
-        try {
-            Function<String, Map<String, String>> notary = container.service(Function.class, "(test=notary)");
-            return notary.apply(command);
-        } catch (org.osgi.framework.InvalidSyntaxException e) {
-            throw new IllegalStateException(e);
-        }
     }
 }

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.consort.processes.Program;
+import org.consort.processes.Program.Result;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,13 +28,13 @@ class ScriptFilesTest {
                 .expect(0);
     }
 
-    private ConsortScript.Result shell(String lines) throws Exception {
-        String distribution = ConsortScript.distribution().toAbsolutePath().toString();
-        ProcessBuilder shell = new ProcessBuilder("sh", "-ec", lines, distribution).directory(folder.toFile());
-        shell.environment().keySet().removeIf(name -> name.matches("CONSORT_.*|XDG_.*|LC_.*|LANG"));
-        shell.environment().put("HOME", folder.toString());
-        shell.environment().put("PATH", folder.resolve("dist/bin") + ":" + System.getenv("PATH"));
-        return ConsortScript.run(shell, folder.resolve("output"), 60);
+    private Result shell(String lines) throws Exception {
+        return Program.of("sh", "-ec", lines, ConsortScript.distribution().toAbsolutePath())
+                .in(folder)
+                .unset("CONSORT_.*|XDG_.*|LC_.*|LANG")
+                .env("HOME", folder)
+                .env("PATH", folder.resolve("dist/bin") + ":" + System.getenv("PATH"))
+                .run();
     }
 
     @ParameterizedTest

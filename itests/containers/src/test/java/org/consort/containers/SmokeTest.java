@@ -5,27 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.consort.processes.Await;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The distribution as users run it: three processes with an encrypted group, and the script's own JVM options. */
-class SmokeTest {
-
-    @TempDir
-    private Path folder;
-
-    private List<TestHome> homes = List.of();
-
-    @AfterEach
-    void stopAll() throws Exception {
-        for (TestHome home : homes) {
-            home.run("stop", "--force");
-        }
-    }
+class SmokeTest extends ContainerFixture {
 
     @Test
     void three_containers_write_switch_their_stack_and_survive_two_kills() throws Exception {
@@ -52,10 +38,10 @@ class SmokeTest {
             }
             load.endsExactlyOnce();
 
-            kill(first);
+            first.kill();
             awaitMembers(last, "b", "c");
             first.run("status").expect(1);
-            kill(homes.get(1));
+            homes.get(1).kill();
             awaitMembers(last, "c");
             ConsortScript.run("db", "put", "t", "late", "kept", "--home", "" + last.folder())
                     .expect(0);
@@ -66,15 +52,14 @@ class SmokeTest {
             first.run("shell", "db get t late").expect(0).says("kept");
             assertServesPages(last, httpPort);
         }
+        // A kill would leave the files of Aeron in shared memory.
+        first.run("stop", "--force");
+        last.run("stop", "--force");
     }
 
     private static void start(TestHome home) throws Exception {
         ConsortScript.run(Map.of("CONSORT_OPTS", ""), "start", "--wait", "120", "--home", "" + home.folder())
                 .expect(0);
-    }
-
-    private static void kill(TestHome home) throws Exception {
-        assertTrue(ProcessHandle.of(home.pid()).orElseThrow().destroyForcibly());
     }
 
     private static void awaitMembers(TestHome home, String... names) throws Exception {

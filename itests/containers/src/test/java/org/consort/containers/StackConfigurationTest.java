@@ -5,25 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.consort.processes.Await;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What a group runs on, changed by the configuration of one of two containers, and shown by that of both. */
 @Tag("full")
-class StackConfigurationTest {
+class StackConfigurationTest extends ContainerFixture {
 
     private static final String GROUP = "org.consort.group-" + TestHome.GROUP;
 
-    @TempDir
-    private Path folder;
-
-    private List<TestHome> homes = List.of();
     private String seeds = "";
 
     @BeforeEach
@@ -34,13 +28,6 @@ class StackConfigurationTest {
             home.run("start").expect(0);
         }
         Await.until("both in one view", () -> members(homes.get(0)) == 2, homes.get(1)::log);
-    }
-
-    @AfterEach
-    void stopAll() throws Exception {
-        for (TestHome home : homes) {
-            home.run("stop", "--force");
-        }
     }
 
     private static int members(TestHome home) throws IOException, InterruptedException {

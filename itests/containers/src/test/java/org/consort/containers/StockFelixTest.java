@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.felix.main.Main;
+import org.consort.processes.Await;
+import org.consort.processes.ProcessCluster;
+import org.consort.processes.Program;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,7 +27,7 @@ class StockFelixTest {
     @TempDir
     private Path folder;
 
-    private Process felix;
+    private final ProcessCluster felix = ProcessCluster.onLoopback();
 
     @Test
     void the_karaf_features_have_the_same_bundles() throws IOException {
@@ -76,23 +78,18 @@ class StockFelixTest {
     }
 
     private void start() throws Exception {
-        felix = shell("exec " + step("felix-start"))
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("felix.log").toFile())
-                .start();
+        felix.start(shell("exec " + step("felix-start")).outputTo(Files.writeString(folder.resolve("felix.log"), "")));
         Await.until("the group is founded", () -> log().contains("state=active"), this::log);
         type("consort:status --wait 50");
     }
 
     @AfterEach
-    void stop() throws InterruptedException {
-        if (felix != null) {
-            felix.destroyForcibly().waitFor();
-        }
+    void stop() {
+        felix.close();
     }
 
-    private void type(String line) throws IOException {
-        felix.outputWriter().append(line).append('\n').flush();
+    private void type(String line) {
+        felix.get(0).send(line);
     }
 
     private String log() {
@@ -100,27 +97,19 @@ class StockFelixTest {
     }
 
     private void run(String script) throws Exception {
-        ConsortScript.run(shell(script), folder.resolve("script.log"), 60).expect(0);
+        shell(script).run().expect(0);
     }
 
-    private ProcessBuilder shell(String script) throws IOException {
-        ProcessBuilder shell = new ProcessBuilder("sh", "-ec", script).directory(folder.toFile());
+    private Program shell(String script) throws IOException {
         int port = TestHome.freePort();
-        shell.environment()
-                .putAll(Map.of(
-                        "CONSORT_OSGI",
-                        OSGI.toString(),
-                        "DATA",
-                        folder.resolve("data").toString(),
-                        "TCP_PORT",
-                        "" + port,
-                        "AERON_PORT",
-                        "" + TestHome.freePort(),
-                        "SEEDS",
-                        "127.0.0.1:" + port,
-                        "JDK_JAVA_OPTIONS",
-                        "-XX:TieredStopAtLevel=1"));
-        return shell;
+        return Program.of("sh", "-ec", script)
+                .in(folder)
+                .env("CONSORT_OSGI", OSGI)
+                .env("DATA", folder.resolve("data"))
+                .env("TCP_PORT", port)
+                .env("AERON_PORT", TestHome.freePort())
+                .env("SEEDS", "127.0.0.1:" + port)
+                .env("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1");
     }
 
     private static String step(String name) throws IOException {

@@ -6,10 +6,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.consort.processes.Program;
+import org.consort.processes.Program.Result;
 
 /**
  * A user outside of this repository: copies the template, renames it, and builds it with Maven. All that this user gets of Consort are the artifacts
@@ -71,15 +72,14 @@ final class TemplateBuild {
     }
 
     /** Runs the user's Maven. */
-    ConsortScript.Result maven(String... words) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(maven());
-        command.addAll(List.of(words));
-        Path output = project.resolveSibling("maven.out");
-        ProcessBuilder builder = new ProcessBuilder(command).directory(project.toFile());
+    Result maven(String... words) throws IOException, InterruptedException {
         // The user has no options of this build's Maven, such as the project folder that it exports.
-        builder.environment().keySet().removeIf(name -> name.startsWith("MAVEN_"));
-        builder.environment().put("MAVEN_OPTS", JVM_OPTION);
-        return ConsortScript.run(builder, output, LIMIT_SECONDS);
+        return Program.of(maven(), words)
+                .in(project)
+                .unset("MAVEN_.*")
+                .env("MAVEN_OPTS", JVM_OPTION)
+                .limitSeconds(LIMIT_SECONDS)
+                .run();
     }
 
     private static Path root() {

@@ -10,8 +10,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import org.consort.launcher.client.ContainerProcess;
+import org.consort.processes.Await;
+import org.consort.processes.NodeProcess;
+import org.consort.processes.Program.Result;
 
 /**
  * The home of a container under test, with one member of the group {@code test}.
@@ -105,18 +110,16 @@ record TestHome(Path folder, String name, String address) {
         Files.move(written, etc.resolve(pid + ".cfg"), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
     }
 
-    ConsortScript.Result run(String verb, String... words) throws IOException, InterruptedException {
-        List<String> all = new ArrayList<>(List.of(verb, "--home", folder.toString()));
-        all.addAll(List.of(words));
-        return ConsortScript.run(all.toArray(String[]::new));
+    Result run(String verb, String... words) throws IOException, InterruptedException {
+        return ConsortScript.program(verb, "--home", folder, words).run();
     }
 
     /** Has the shell read a file, line by line, and gives what it said. */
     String script(Path lines) throws IOException, InterruptedException {
-        ProcessBuilder shell = new ProcessBuilder(
-                ConsortScript.distribution().resolve("bin/consort").toString(), "shell", "--home", folder.toString());
-        shell.redirectInput(lines.toFile());
-        return ConsortScript.run(shell, lines.resolveSibling(lines.getFileName() + ".out"), SCRIPT_SECONDS)
+        return ConsortScript.program("shell", "--home", folder)
+                .input(lines)
+                .limitSeconds(SCRIPT_SECONDS)
+                .run()
                 .output();
     }
 
@@ -130,9 +133,31 @@ record TestHome(Path folder, String name, String address) {
         return run("status", "--json").output();
     }
 
-    long pid() throws IOException {
-        return Long.parseLong(
-                Files.readString(folder.resolve("run/consort.pid")).trim());
+    /** Sends a signal such as {@code STOP} or {@code CONT} to the container. */
+    void signal(String signal) throws IOException, InterruptedException {
+        NodeProcess.signal(signal, ContainerProcess.in(folder).orElseThrow());
+    }
+
+    /** Kills the container, but not its crash reporter, and waits until it has ended. */
+    void kill() throws IOException {
+        ProcessHandle process = ContainerProcess.in(folder).orElseThrow();
+        process.destroyForcibly();
+        Await.until("the end of " + name, () -> !process.isAlive());
+    }
+
+    /** Kills the containers that run in these homes, and their descendants. This is much faster than {@code consort stop}. */
+    static void destroy(List<TestHome> homes) throws IOException {
+        for (TestHome home : homes) {
+            Optional<ProcessHandle> process = ContainerProcess.in(home.folder);
+            if (process.isPresent()) {
+                List<ProcessHandle> descendants = process.get().descendants().toList();
+                process.get().destroyForcibly();
+                descendants.forEach(ProcessHandle::destroyForcibly);
+                Await.until(
+                        "the end of " + home.name,
+                        () -> ContainerProcess.in(home.folder).isEmpty());
+            }
+        }
     }
 
     String log() {

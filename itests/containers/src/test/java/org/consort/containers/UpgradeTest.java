@@ -10,6 +10,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.consort.processes.Await;
+import org.consort.processes.Program;
+import org.consort.processes.Program.Result;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -21,8 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 class UpgradeTest {
 
     private static final String VERSION = System.getProperty("consort.version");
-
-    private static final long SECONDS = 120;
 
     @TempDir
     private Path folder;
@@ -56,15 +57,12 @@ class UpgradeTest {
         return copy;
     }
 
-    private ConsortScript.Result shell(String... command) throws IOException, InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
-        builder.environment().remove("CONSORT_HOME");
-        return ConsortScript.run(builder, folder.resolve("output"), SECONDS);
+    private Result shell(Object... command) throws IOException, InterruptedException {
+        return Program.of(command).in(folder).run();
     }
 
-    private ConsortScript.Result consort(String... words) throws IOException, InterruptedException {
-        return shell(Stream.concat(Stream.of(installed.resolve("bin/consort").toString()), Stream.of(words))
-                .toArray(String[]::new));
+    private Result consort(String... words) throws IOException, InterruptedException {
+        return shell(installed.resolve("bin/consort"), words);
     }
 
     /** This distribution with the next version number. */

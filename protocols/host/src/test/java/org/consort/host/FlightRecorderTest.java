@@ -1,10 +1,8 @@
 package org.consort.host;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import jdk.jfr.Recording;
@@ -12,6 +10,7 @@ import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.StackChangeResult;
+import org.consort.processes.Program;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,25 +56,9 @@ class FlightRecorderTest {
     }
 
     private String print(Path file) throws IOException, InterruptedException {
-        Path text = folder.resolve("text");
-        Process jfr = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "jfr").toString(),
-                        "print",
-                        "--events",
-                        "consort.*",
-                        file.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(text.toFile())
-                .start();
-        assertEquals(0, jfr.waitFor(), () -> read(text));
-        return read(text);
-    }
-
-    private static String read(Path file) {
-        try {
-            return Files.readString(file);
-        } catch (IOException e) {
-            throw new java.io.UncheckedIOException(e);
-        }
+        return Program.jdk("jfr", "print", "--events", "consort.*", file)
+                .run()
+                .expect(0)
+                .output();
     }
 }

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.File;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,8 +18,10 @@ import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.Outcome;
+import org.consort.processes.Program;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -83,15 +85,19 @@ class JoinTest {
     }
 
     @Test
-    void a_waiting_node_prints_to_standard_error_if_slf4j_has_no_provider() throws IOException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    void a_waiting_node_prints_to_standard_error_if_slf4j_has_no_provider(@TempDir Path folder) throws Exception {
         String path = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(entry -> !entry.contains("slf4j-simple"))
                 .collect(Collectors.joining(File.pathSeparator));
 
-        Process process = new ProcessBuilder(java, "-cp", path, WaitingNode.class.getName()).start();
+        Path errors = folder.resolve("errors");
+        Program.jdk("java", "-cp", path, WaitingNode.class.getName())
+                .errorsTo(errors)
+                .start()
+                .process()
+                .waitFor();
 
-        String printed = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
+        String printed = Files.readString(errors);
         assertTrue(printed.contains("this node is not in group 'orders' yet"), printed);
     }
 

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.consort.containers.Await;
-import org.junit.jupiter.api.BeforeAll;
+import org.consort.processes.Await;
+import org.consort.processes.NodeProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,11 +17,6 @@ class CrashReporterTest {
 
     @TempDir
     private Path data;
-
-    @BeforeAll
-    static void require_a_network() throws Exception {
-        HostNetwork.requireTools();
-    }
 
     @Test
     void the_last_member_continues_without_a_data_directory() throws Exception {
@@ -48,11 +43,11 @@ class CrashReporterTest {
             group.kill(2);
 
             group.awaitAllBlocked();
-            MemberProcess last = group.member(3);
+            NodeProcess last = group.member(3);
             Await.until(
                     "the reason",
-                    () -> last.why().matches(".*n2 are refused, but no crash report.*CONSORT-H411.*"),
-                    last::why);
+                    () -> last.ask("why").matches(".*n2 are refused, but no crash report.*CONSORT-H411.*"),
+                    group::states);
             assertTrue(MultiHostGroup.log(2)
                     .lines()
                     .anyMatch(line ->
@@ -68,14 +63,16 @@ class CrashReporterTest {
     void a_reporter_that_reaches_nobody_does_not_keep_its_node_from_starting() throws Exception {
         try (MultiHostGroup group = new MultiHostGroup(2, name -> List.of("-Dconsort.data=" + data.resolve(name)))) {
             group.resize(2);
-            ProcessHandle reporter = group.member(2).reporter();
+            ProcessHandle reporter =
+                    group.member(2).process().children().findFirst().orElseThrow();
             group.network.disconnect(2);
             group.kill(2);
 
             group.start(2);
 
-            MemberProcess restarted = group.member(2);
-            Await.until("it looks for the group", () -> restarted.why().contains("no member found"), restarted::why);
+            NodeProcess restarted = group.member(2);
+            Await.until(
+                    "it looks for the group", () -> restarted.ask("why").contains("no member found"), group::states);
             assertTrue(reporter.isAlive());
             group.network.connect(2);
             group.awaitOneGroup();

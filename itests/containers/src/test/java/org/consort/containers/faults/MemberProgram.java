@@ -32,8 +32,7 @@ import org.consort.database.KeyRange;
  */
 final class MemberProgram {
 
-    static final String ANSWER = "answer ";
-    static final String ACKNOWLEDGED = "acknowledged ";
+    static final String ACKNOWLEDGED = "acknowledged";
 
     /** How many large rows there are, and the size of each. */
     static final int LARGE_ROWS = 320;
@@ -75,7 +74,7 @@ final class MemberProgram {
         new Thread(program::writeRows, "writer").start();
         BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = commands.readLine(); line != null; line = commands.readLine()) {
-            System.out.println(ANSWER + program.answer(line));
+            System.out.println(line + " " + program.answer(line));
         }
         Runtime.getRuntime().halt(0);
     }
@@ -94,7 +93,7 @@ final class MemberProgram {
             Outcome.of(database.create(TABLE)).join();
         }
         if (Outcome.of(database.put(TABLE, Key.of(key), new byte[0])).join() instanceof Outcome.Done<Long> done) {
-            System.out.println(ACKNOWLEDGED + done.receipt() + " " + key);
+            System.out.println(ACKNOWLEDGED + " " + done.receipt() + " " + key);
         }
     }
 

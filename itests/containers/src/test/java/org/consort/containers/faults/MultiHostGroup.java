@@ -2,9 +2,7 @@ package org.consort.containers.faults;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.io.File;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +17,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.consort.containers.Await;
+import java.util.stream.IntStream;
+import org.consort.processes.Await;
+import org.consort.processes.HostNetwork;
+import org.consort.processes.NodeProcess;
+import org.consort.processes.ProcessCluster;
+import org.consort.processes.Program;
 
 /** A group with one member on each host of a network. It remembers each row that was acknowledged to any member. */
 final class MultiHostGroup implements AutoCloseable {
@@ -28,9 +31,10 @@ final class MultiHostGroup implements AutoCloseable {
     private static final Path LOGS = Path.of("target", "faults");
 
     final HostNetwork network;
+    private final ProcessCluster cluster;
 
     private final Function<String, List<String>> options;
-    private final Map<Integer, MemberProcess> members = new ConcurrentSkipListMap<>();
+    private final Map<Integer, NodeProcess> members = new ConcurrentSkipListMap<>();
     /** The keys of the rows by their receipts. */
     private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
 
@@ -38,11 +42,12 @@ final class MultiHostGroup implements AutoCloseable {
 
     /** Makes the hosts, but starts no member. The function returns the JVM options for the member with a name. */
     MultiHostGroup(int hosts, Function<String, List<String>> options) throws IOException, InterruptedException {
-        this.network = new HostNetwork(hosts);
+        this.cluster = ProcessCluster.inNamespaces(hosts);
+        this.network = cluster.network();
         this.options = options;
     }
 
-    MemberProcess member(int host) {
+    NodeProcess member(int host) {
         return Optional.ofNullable(members.get(host)).orElseThrow();
     }
 
@@ -60,30 +65,21 @@ final class MultiHostGroup implements AutoCloseable {
 
     /** Starts a member on a host that has none. */
     void start(int host) throws IOException {
-        Files.createDirectories(LOGS);
-        List<String> command = new ArrayList<>(network.prefix(host));
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(options.apply(name(host)));
-        command.addAll(List.of(
+        List<String> flags = new ArrayList<>(options.apply(name(host)));
+        flags.addAll(List.of(
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-Xmx256m",
                 "-Dconsort.log.level=INFO",
-                "-Dconsort.log.target=System.err",
-                "-cp",
-                System.getProperty("java.class.path"),
-                MemberProgram.class.getName(),
-                name(host),
-                HostNetwork.address(host),
-                String.valueOf(HostNetwork.PORT)));
-        for (int seed = 1; seed <= network.size(); seed++) {
-            command.add(HostNetwork.address(seed) + ":" + HostNetwork.PORT);
-        }
-        File log = LOGS.resolve(name(host) + ".log").toFile();
-        members.put(
-                host,
-                new MemberProcess(
-                        new ProcessBuilder(command).redirectError(Redirect.appendTo(log)), this::acknowledged));
+                "-Dconsort.log.target=System.err"));
+        List<String> seeds = IntStream.rangeClosed(1, network.size())
+                .mapToObj(seed -> HostNetwork.address(seed) + ":" + HostNetwork.PORT)
+                .toList();
+        Program member = Program.java(
+                        flags, MemberProgram.class, name(host), HostNetwork.address(host), HostNetwork.PORT, seeds)
+                .limitOpenFiles(1024)
+                .errorsTo(Files.createDirectories(LOGS).resolve(name(host) + ".log"));
+        members.put(host, cluster.start(host, member, this::recordRow));
     }
 
     /** The log of all members that have run on this host. */
@@ -95,17 +91,19 @@ final class MultiHostGroup implements AutoCloseable {
         return "n" + host;
     }
 
-    private void acknowledged(String receipt, String key) {
-        String other = acknowledged.put(receipt, key);
-        if (other != null) {
-            contradictions.add(receipt + ": " + other + " and " + key);
+    private void recordRow(String line) {
+        if (line.startsWith(MemberProgram.ACKNOWLEDGED + " ")) {
+            String[] row = line.split(" ");
+            String other = acknowledged.put(row[1], row[2]);
+            if (other != null) {
+                contradictions.add(line + " and " + other);
+            }
         }
     }
 
     /** Kills the member's process, but not its crash reporter. */
-    void kill(int host) throws InterruptedException {
-        member(host).kill();
-        members.remove(host);
+    void kill(int host) {
+        cluster.kill(members.remove(host));
     }
 
     /** Cuts the host off and ends everything on it. */
@@ -123,7 +121,7 @@ final class MultiHostGroup implements AutoCloseable {
     void awaitAllBlocked() throws Exception {
         Await.until(
                 "all are blocked",
-                () -> members.values().stream().allMatch(one -> one.state().startsWith("BLOCKED")),
+                () -> askAll("state").stream().allMatch(one -> one.startsWith("BLOCKED")),
                 this::states);
     }
 
@@ -135,12 +133,11 @@ final class MultiHostGroup implements AutoCloseable {
         String active =
                 "ACTIVE " + members.keySet().stream().map(MultiHostGroup::name).collect(Collectors.joining(","));
         Await.until(
-                "all are " + active,
-                () -> members.values().stream().allMatch(one -> one.state().equals(active)),
-                this::states);
-        for (MemberProcess member : members.values()) {
-            long before = member.acknowledged();
-            Await.until("each member writes", () -> member.acknowledged() > before, this::states);
+                "all are " + active, () -> askAll("state").stream().allMatch(one -> one.equals(active)), this::states);
+        for (NodeProcess member : members.values()) {
+            // The answer skips the rows that were acknowledged before it.
+            member.ask("state");
+            member.await(MemberProgram.ACKNOWLEDGED, Await.LONG);
         }
         awaitAcknowledgedRows();
     }
@@ -157,21 +154,26 @@ final class MultiHostGroup implements AutoCloseable {
         assertEquals(List.of(), List.copyOf(contradictions), "different rows at one index of the log");
     }
 
-    private Set<String> missing(int host, Set<String> expected) {
+    private Set<String> missing(int host, Set<String> expected) throws Exception {
         Set<String> missing = new TreeSet<>(expected);
-        missing.removeAll(member(host).rows());
+        missing.removeAll(Set.copyOf(List.of(member(host).ask("rows").split(" "))));
         return missing;
     }
 
-    private String states() {
-        return members.entrySet().stream()
-                .map(one -> name(one.getKey()) + ": " + one.getValue().state() + ": "
-                        + one.getValue().why())
-                .collect(Collectors.joining(System.lineSeparator()));
+    String states() throws Exception {
+        return "hosts " + members.keySet() + ": " + askAll("state") + ": " + askAll("why");
+    }
+
+    private List<String> askAll(String command) throws Exception {
+        List<String> answers = new ArrayList<>();
+        for (NodeProcess member : members.values()) {
+            answers.add(member.ask(command));
+        }
+        return answers;
     }
 
     @Override
-    public void close() throws IOException, InterruptedException {
-        network.close();
+    public void close() {
+        cluster.close();
     }
 }

@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.consort.containers.Await;
+import org.consort.processes.Await;
+import org.consort.processes.NodeProcess;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -48,11 +48,6 @@ class NetworkFaultsTest {
         }
     };
 
-    @BeforeAll
-    static void require_a_network() throws Exception {
-        HostNetwork.requireTools();
-    }
-
     @AfterAll
     static void remove() throws Exception {
         if (shared.isPresent()) {
@@ -67,7 +62,7 @@ class NetworkFaultsTest {
         MultiHostGroup group = groupOf(4);
         group.network.moveToOtherSwitch(3);
         group.network.moveToOtherSwitch(4);
-        pass(CUT);
+        Await.elapse(CUT);
 
         group.network.connect(3);
         group.network.connect(4);
@@ -99,7 +94,7 @@ class NetworkFaultsTest {
         for (int host = 1; host <= 3; host++) {
             group.network.disconnect(host);
         }
-        pass(CUT);
+        Await.elapse(CUT);
         for (int host = 1; host <= 3; host++) {
             group.network.connect(host);
         }
@@ -107,7 +102,7 @@ class NetworkFaultsTest {
 
     private static void continuesWithoutOne(MultiHostGroup group, int millis, int failing, Failure what)
             throws Exception {
-        pass(Duration.ofMillis(millis));
+        Await.elapse(Duration.ofMillis(millis));
         if (what == Failure.PROCESS) {
             group.kill(failing);
             group.awaitOneGroup();
@@ -128,7 +123,7 @@ class NetworkFaultsTest {
         if (bothDirections) {
             group.network.rejectConnectionsFrom(1);
         }
-        pass(Duration.ofSeconds(3));
+        Await.elapse(Duration.ofSeconds(3));
 
         group.network.allowAll(1);
 
@@ -138,7 +133,7 @@ class NetworkFaultsTest {
     @Test
     void a_member_reconnects_after_it_had_no_file_descriptors_left() throws Exception {
         MultiHostGroup group = groupOf(2);
-        group.member(1).useAllDescriptors();
+        group.member(1).ask("use all file descriptors");
         int before = MultiHostGroup.log(1).length();
         group.network.rejectConnectionsTo(2);
         Await.until(
@@ -146,10 +141,10 @@ class NetworkFaultsTest {
                 () -> MultiHostGroup.log(1)
                         .substring(before)
                         .matches("(?s).*cannot be reached[^\\n]*Too many open files.*"),
-                group.member(1)::why);
+                group::states);
         group.network.allowAll(2);
 
-        group.member(1).freeDescriptors();
+        group.member(1).ask("free file descriptors");
 
         group.awaitOneGroup();
     }
@@ -160,7 +155,7 @@ class NetworkFaultsTest {
         for (int host = 1; host <= 3; host++) {
             group.network.dropPackets(host, 20);
         }
-        pass(Duration.ofSeconds(5));
+        Await.elapse(Duration.ofSeconds(5));
 
         for (int host = 1; host <= 3; host++) {
             group.network.allowAll(host);
@@ -173,7 +168,7 @@ class NetworkFaultsTest {
     @Test
     void the_oldest_member_stays_out_while_its_large_packets_are_dropped() throws Exception {
         MultiHostGroup group = groupOf(3);
-        int oldest = Integer.parseInt(group.member(1).oldest().substring(1));
+        int oldest = Integer.parseInt(group.member(1).ask("oldest").substring(1));
         List<Integer> others = IntStream.rangeClosed(1, 3)
                 .filter(host -> host != oldest)
                 .boxed()
@@ -182,21 +177,20 @@ class NetworkFaultsTest {
         for (int other : others) {
             group.network.dropLargePackets(other, oldest, 1000);
         }
-        MemberProcess healthy = group.member(others.get(0));
-        group.member(oldest).submitLargeMessage();
-        healthy.submitLargeMessage();
+        NodeProcess healthy = group.member(others.get(0));
+        group.member(oldest).ask("submit large message");
+        healthy.ask("submit large message");
 
         String two = "ACTIVE n" + others.get(0) + ",n" + others.get(1);
-        Await.until(two, () -> healthy.state().equals(two), healthy::why);
-        healthy.writeLargeRows();
-        MemberProcess faulty = group.member(oldest);
+        Await.until(two, () -> healthy.ask("state").equals(two), group::states);
+        healthy.ask("write large rows");
         Await.until(
                 "the cause is named",
                 () -> MultiHostGroup.log(oldest).substring(logged).contains("check the MTU"),
-                faulty::why);
-        assertEquals(two, healthy.state());
+                group::states);
+        assertEquals(two, healthy.ask("state"));
 
-        healthy.deleteLargeRows();
+        healthy.ask("delete large rows");
         for (int host = 1; host <= 3; host++) {
             group.network.allowAll(host);
         }
@@ -210,9 +204,9 @@ class NetworkFaultsTest {
         group.network.dropLargePackets(1, 3, 1000);
         group.network.dropLargePackets(3, 1, 1000);
 
-        group.member(2).writeLargeRows();
+        group.member(2).ask("write large rows");
 
-        group.member(2).deleteLargeRows();
+        group.member(2).ask("delete large rows");
         group.network.allowAll(1);
         group.network.allowAll(3);
         group.awaitOneGroup();
@@ -222,7 +216,7 @@ class NetworkFaultsTest {
     void two_of_three_machines_that_lose_power_come_back_to_the_state_of_the_third() throws Exception {
         MultiHostGroup group = groupOf(3);
         for (int host = 1; host <= 3; host++) {
-            group.member(host).stopWriting();
+            group.member(host).ask("stop writing");
         }
         group.awaitAcknowledgedRows();
         group.powerOff(2);
@@ -231,7 +225,7 @@ class NetworkFaultsTest {
 
         group.powerOn(2);
         group.powerOn(3);
-        group.member(1).startWriting();
+        group.member(1).ask("start writing");
 
         group.awaitOneGroup();
     }
@@ -254,7 +248,7 @@ class NetworkFaultsTest {
         MultiHostGroup group = groupOf(3);
         group.kill(3);
         group.awaitOneGroup();
-        group.member(1).writeLargeRows();
+        group.member(1).ask("write large rows");
         group.network.limitRate(3, 20_000);
         long before = group.network.sentBytes(3);
 
@@ -263,7 +257,7 @@ class NetworkFaultsTest {
 
         long sent = group.network.sentBytes(3) - before;
         group.network.removeRateLimit(3);
-        group.member(1).deleteLargeRows();
+        group.member(1).ask("delete large rows");
         assertTrue(
                 sent < 2L * MemberProgram.LARGE_ROWS * MemberProgram.LARGE_ROW_BYTES,
                 "sent to the joiner: " + sent + " bytes");
@@ -275,19 +269,19 @@ class NetworkFaultsTest {
     void an_excluded_node_rejoins_although_the_first_seed_is_killed_meanwhile(int percent) throws Exception {
         MultiHostGroup group = groupOf(3);
         group.network.disconnect(3);
-        Await.until("n3 is excluded", () -> group.member(1).state().equals("ACTIVE n1,n2"), group.member(1)::state);
-        group.member(1).writeLargeRows();
+        Await.until("n3 is excluded", () -> group.member(1).ask("state").equals("ACTIVE n1,n2"), group::states);
+        group.member(1).ask("write large rows");
         group.network.limitRate(3, 40_000);
         long stage = group.network.sentBytes(3)
                 + (long) percent * MemberProgram.LARGE_ROWS * MemberProgram.LARGE_ROW_BYTES / 100;
         group.network.connect(3);
-        Await.until("n3 receives the rows", () -> group.network.sentBytes(3) >= stage, group.member(3)::state);
+        Await.until("n3 receives the rows", () -> group.network.sentBytes(3) >= stage, group::states);
 
         group.kill(1);
 
         group.network.removeRateLimit(3);
         group.awaitOneGroup();
-        group.member(2).deleteLargeRows();
+        group.member(2).ask("delete large rows");
     }
 
     private static MultiHostGroup groupOf(int size) throws Exception {
@@ -296,11 +290,5 @@ class NetworkFaultsTest {
         }
         shared.get().resize(size);
         return shared.get();
-    }
-
-    /** How long a fault lasts, or how far the members get before the next one. This waits for nothing. */
-    private static void pass(Duration time) throws Exception {
-        long end = System.nanoTime() + time.toNanos();
-        Await.until(time + " have passed", () -> System.nanoTime() >= end, () -> "");
     }
 }

@@ -16,7 +16,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
+import org.consort.processes.Await;
+import org.consort.processes.NodeProcess;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -149,7 +150,7 @@ class JvmCrashReporterTest {
 
         old.destroyForcibly();
         old.onExit().get(20, TimeUnit.SECONDS);
-        await(() -> reported.process.children().findAny().isPresent());
+        Await.until("a reporter", () -> reported.process.children().findAny().isPresent());
         // This waits until the new one has the old report.
         reported.set("b", address(second));
         reported.process.destroyForcibly();
@@ -174,11 +175,7 @@ class JvmCrashReporterTest {
         reported.set("a", address(first));
         ProcessHandle old = reported.reporter();
         awaitStarted();
-        assertEquals(
-                0,
-                new ProcessBuilder("sh", "-c", "kill -STOP " + old.pid())
-                        .start()
-                        .waitFor());
+        NodeProcess.signal("STOP", old);
 
         String[] many = new String[1000];
         Arrays.fill(many, "a-name-that-fills-the-pipe-rather-quickly.invalid:1");
@@ -237,14 +234,6 @@ class JvmCrashReporterTest {
 
     /** It deletes its classes when it has started. */
     private void awaitStarted() {
-        await(() -> temporary.toFile().list().length == 0);
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() < untilNanos, "it takes too long");
-            Thread.onSpinWait();
-        }
+        Await.until("no files", () -> temporary.toFile().list().length == 0);
     }
 }

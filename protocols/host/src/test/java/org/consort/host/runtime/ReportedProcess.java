@@ -1,5 +1,7 @@
 package org.consort.host.runtime;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -9,24 +11,20 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.consort.processes.Await;
+import org.consort.processes.NodeProcess;
+import org.consort.processes.Program;
 
 /** A JVM with a crash reporter, which a test can end in any way. It takes commands on standard input. */
 final class ReportedProcess implements AutoCloseable {
 
     final Process process;
-    private final BufferedReader output;
+    private final NodeProcess node;
 
     ReportedProcess(Path temporary) throws IOException {
-        process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx64m",
-                        "-Djava.io.tmpdir=" + temporary.toAbsolutePath(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        ReportedProcess.class.getName())
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
+        node = Program.java(List.of("-Xmx64m", "-Djava.io.tmpdir=" + temporary.toAbsolutePath()), ReportedProcess.class)
                 .start();
-        output = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
+        process = node.process();
     }
 
     void set(String key, String... addresses) throws IOException {
@@ -48,13 +46,9 @@ final class ReportedProcess implements AutoCloseable {
     }
 
     private void command(String line) throws IOException {
-        process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
-        process.getOutputStream().flush();
-        String answer = output.readLine();
-        while (answer != null && !answer.startsWith("answer ")) {
-            answer = output.readLine();
-        }
-        if (!"answer ok".equals(answer)) {
+        node.send(line);
+        String answer = assertDoesNotThrow(() -> node.await("answer", Await.LONG));
+        if (!answer.equals("ok")) {
             throw new IOException(line + ": " + answer);
         }
     }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,6 +13,7 @@ import org.consort.VoterId;
 import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.DiskInUseException;
 import org.consort.host.runtime.JvmDisk;
+import org.consort.processes.Program;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -97,17 +97,8 @@ class LogOwnerTest {
         assertTrue(Files.exists(folder.resolve("theirs")), output);
     }
 
-    private String writeFromAnotherProcess() throws IOException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Process process = new ProcessBuilder(
-                        java,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        OtherProcess.class.getName(),
-                        folder.toString())
-                .redirectErrorStream(true)
-                .start();
-        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    private String writeFromAnotherProcess() throws Exception {
+        return Program.java(List.of(), OtherProcess.class, folder).run().output();
     }
 
     static final class OtherProcess {

@@ -1,18 +1,17 @@
-package org.consort.containers.faults;
+package org.consort.processes;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
  * Hosts with the numbers 1 and up, whose network can fail. Each host is a Linux network namespace, and one more namespace has the switches that
- * connect them. Nothing leaves these namespaces. This needs root, {@code ip}, {@code nft} and {@code tc}.
+ * connect them. Nothing leaves these namespaces. This needs root, {@code ip}, {@code nsenter}, {@code nft} and {@code tc}.
  */
-public final class HostNetwork implements AutoCloseable {
+public final class HostNetwork {
 
     public static final int PORT = 7800;
 
-    /** Where Debian has the commands, also if users do not search there. */
+    /** Debian has the commands in folders that are not on every user's path. */
     private static final String PATH = "PATH=$PATH:/usr/sbin:/sbin; ";
 
     /** What the names of all namespaces begin with. */
@@ -23,8 +22,9 @@ public final class HostNetwork implements AutoCloseable {
 
     private final int size;
 
-    public HostNetwork(int size) throws IOException, InterruptedException {
+    HostNetwork(int size) throws IOException, InterruptedException {
         this.size = size;
+        Runtime.getRuntime().addShutdownHook(new Thread(this::close));
         try {
             run("ip netns add " + switches);
             for (String one : List.of("main", "other")) {
@@ -39,18 +39,7 @@ public final class HostNetwork implements AutoCloseable {
         }
     }
 
-    /** Fails the test if this machine can't run such a network. */
-    static void requireTools() throws InterruptedException {
-        try (HostNetwork network = new HostNetwork(1)) {
-            network.limitRate(1, 1000);
-            network.dropPackets(1, 1);
-            network.rejectConnectionsTo(1);
-        } catch (IOException e) {
-            throw new AssertionError("needs root, ip, nft, tc and network namespaces: " + e.getMessage(), e);
-        }
-    }
-
-    int size() {
+    public int size() {
         return size;
     }
 
@@ -58,10 +47,10 @@ public final class HostNetwork implements AutoCloseable {
         return "10.99.0." + host;
     }
 
-    /** What a command begins with that runs on this host. */
-    public List<String> prefix(int host) {
-        return List.of(
-                "/bin/sh", "-c", PATH + "ulimit -n 1024; exec ip netns exec " + namespace(host) + " \"$@\"", "sh");
+    /** The words that make a command run on this host. */
+    List<String> prefix(int host) {
+        // Unlike "ip netns exec", this keeps /sys, where the JVM finds its limits.
+        return List.of("nsenter", "--net=/var/run/netns/" + namespace(host));
     }
 
     private String namespace(int host) {
@@ -70,8 +59,8 @@ public final class HostNetwork implements AutoCloseable {
 
     // ---- power
 
-    /** Ends everything on the host. Nobody hears of it: the cable is cut first. */
-    void powerOff(int host) throws IOException, InterruptedException {
+    /** Ends everything on the host. The others get no notice: the cable is cut first. */
+    public void powerOff(int host) throws IOException, InterruptedException {
         disconnect(host);
         run("""
                 ip netns pids %1$s | xargs -r kill -9
@@ -79,8 +68,8 @@ public final class HostNetwork implements AutoCloseable {
                 """.formatted(namespace(host), switches, host));
     }
 
-    /** Makes the host, or makes it anew: it knows no connection from before. */
-    void powerOn(int host) throws IOException, InterruptedException {
+    /** Creates the host, without the connections that it had before. */
+    public void powerOn(int host) throws IOException, InterruptedException {
         run("""
                 set -e
                 ip netns add %1$s
@@ -95,7 +84,7 @@ public final class HostNetwork implements AutoCloseable {
 
     // ---- cables
 
-    void disconnect(int host) throws IOException, InterruptedException {
+    public void disconnect(int host) throws IOException, InterruptedException {
         run("ip -n %s link set host%d down".formatted(switches, host));
     }
 
@@ -109,40 +98,62 @@ public final class HostNetwork implements AutoCloseable {
     }
 
     /** Limits how fast the host can receive. */
-    void limitRate(int host, int kilobitsPerSecond) throws IOException, InterruptedException {
+    public void limitRate(int host, int kilobitsPerSecond) throws IOException, InterruptedException {
         run("tc -n %s qdisc replace dev host%d root tbf rate %dkbit burst 16kb latency 200ms"
                 .formatted(switches, host, kilobitsPerSecond));
     }
 
-    void removeRateLimit(int host) throws IOException, InterruptedException {
+    public void removeRateLimit(int host) throws IOException, InterruptedException {
         run("tc -n %s qdisc delete dev host%d root".formatted(switches, host));
     }
 
     /** How much was sent to the host. */
-    long sentBytes(int host) throws IOException, InterruptedException {
+    public long sentBytes(int host) throws IOException, InterruptedException {
         return Long.parseLong(
                 run("ip netns exec %s cat /sys/class/net/host%d/statistics/tx_bytes".formatted(switches, host)));
+    }
+
+    /**
+     * The switch silently drops a host's IP packets until {@link #heal}.
+     *
+     * @param direction {@code in} for those to the host, {@code out} for those from it, or {@code both}
+     */
+    public void cut(int host, String direction) throws IOException, InterruptedException {
+        String in = "ip daddr " + address(host) + " drop;";
+        String out = "ip saddr " + address(host) + " drop;";
+        String rules = switch (direction) {
+            case "in" -> in;
+            case "out" -> out;
+            case "both" -> in + out;
+            default -> throw new IllegalArgumentException("drop=" + direction + ": in, out or both is needed");
+        };
+        run("ip netns exec %s nft 'table bridge cut { chain forward { type filter hook forward priority 0; %s }; }'"
+                .formatted(switches, rules));
+    }
+
+    public void heal() throws IOException, InterruptedException {
+        run("ip netns exec %s nft delete table bridge cut".formatted(switches));
     }
 
     // ---- firewalls
 
     /** The host answers connections from others with resets, also those that exist. */
-    void rejectConnectionsTo(int host) throws IOException, InterruptedException {
+    public void rejectConnectionsTo(int host) throws IOException, InterruptedException {
         filter(host, "input", "tcp dport " + PORT + " reject with tcp reset");
     }
 
     /** The host answers its own connections to others with resets, also those that exist. */
-    void rejectConnectionsFrom(int host) throws IOException, InterruptedException {
+    public void rejectConnectionsFrom(int host) throws IOException, InterruptedException {
         filter(host, "output", "tcp dport " + PORT + " reject with tcp reset");
     }
 
-    /** The host loses as many of the packets that arrive. */
-    void dropPackets(int host, int percent) throws IOException, InterruptedException {
+    /** The host loses this share of the packets that arrive. */
+    public void dropPackets(int host, int percent) throws IOException, InterruptedException {
         filter(host, "input", "numgen random mod 100 < " + percent + " drop");
     }
 
     /** The host loses all packets from another one that are larger than this, as behind some tunnels. */
-    void dropLargePackets(int host, int from, int bytes) throws IOException, InterruptedException {
+    public void dropLargePackets(int host, int from, int bytes) throws IOException, InterruptedException {
         filter(host, "input", "ip saddr " + address(from) + " ip length > " + bytes + " drop");
     }
 
@@ -156,32 +167,31 @@ public final class HostNetwork implements AutoCloseable {
                 """.formatted(namespace(host), hook, rule));
     }
 
-    /** Ends what the host's firewall does. */
-    void allowAll(int host) throws IOException, InterruptedException {
+    /** Removes the host's firewall rules. */
+    public void allowAll(int host) throws IOException, InterruptedException {
         run("ip netns exec %s nft flush ruleset".formatted(namespace(host)));
     }
 
     /** Ends all processes on the hosts, and removes the network. */
-    @Override
-    public void close() throws IOException, InterruptedException {
-        run("""
+    void close() {
+        try {
+            run("""
                 for one in $(ip netns list | grep -o '^%s[^ ]*'); do
                     ip netns pids $one | xargs -r kill -9
                     ip netns delete $one
                 done
                 """.formatted(name));
+        } catch (IOException | InterruptedException e) {
+            throw new IllegalStateException("cannot remove the namespaces " + name, e);
+        }
     }
 
     /** Returns what the command prints. */
     private static String run(String command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder("/bin/sh", "-c", PATH + command)
-                .redirectErrorStream(true)
-                .start();
-        process.getOutputStream().close();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        if (process.waitFor() != 0) {
-            throw new IOException(output + " (" + command.strip() + ")");
+        Program.Result result = Program.of("/bin/sh", "-c", PATH + command).run();
+        if (result.code() != 0) {
+            throw new IOException(result.output() + command + ": network namespaces need root, ip, nft and tc");
         }
-        return output;
+        return result.output().strip();
     }
 }

@@ -1,0 +1,69 @@
+package org.consort.processes;
+
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
+
+/**
+ * Our settings for Awaitility. A condition is checked at once, and on the caller's thread. Exceptions of other threads do not end the wait.
+ * A timeout throws {@link IllegalStateException}.
+ */
+public final class Await {
+
+    /** The default timeout. It is generous, because the machine may run many tests at once. */
+    public static final Duration LONG = Duration.ofSeconds(60);
+
+    private Await() {}
+
+    /** Waits for a condition that may be expensive to check. A timeout reports the diagnostics. */
+    public static void until(String what, Callable<Boolean> condition, Callable<?> diagnostics) throws Exception {
+        if (!poll(LONG, Duration.ofMillis(20), condition)) {
+            throw timeout(LONG, what + System.lineSeparator() + diagnostics.call());
+        }
+    }
+
+    /** Waits for a condition that is cheap to check. */
+    public static void until(String what, Callable<Boolean> condition) {
+        until(LONG, what, condition);
+    }
+
+    /** The same with another timeout. */
+    public static void until(Duration limit, String what, Callable<Boolean> condition) {
+        if (!poll(limit, Duration.ofMillis(5), condition)) {
+            throw timeout(limit, what);
+        }
+    }
+
+    private static boolean poll(Duration limit, Duration interval, Callable<Boolean> condition) {
+        try {
+            Awaitility.await()
+                    .pollInSameThread()
+                    .dontCatchUncaughtExceptions()
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(interval)
+                    .atMost(limit)
+                    .until(condition);
+            return true;
+        } catch (ConditionTimeoutException e) {
+            return false;
+        }
+    }
+
+    private static IllegalStateException timeout(Duration limit, String what) {
+        return new IllegalStateException("timed out after " + limit.toSeconds() + " s waiting for: " + what);
+    }
+
+    /** Lets a fault last for this time. Do not use it to wait for a result. */
+    public static void elapse(Duration time) {
+        sleepUntil(System.nanoTime() + time.toNanos());
+    }
+
+    /** Returns at this {@link System#nanoTime}, which all processes of one machine share. */
+    public static void sleepUntil(long nanos) {
+        for (long now = System.nanoTime(); now < nanos; now = System.nanoTime()) {
+            LockSupport.parkNanos(nanos - now);
+        }
+    }
+}

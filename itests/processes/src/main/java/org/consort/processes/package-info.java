@@ -1,0 +1,5 @@
+/** The harness for tests and benchmarks that run processes. It depends on no other part of Consort. */
+@NullMarked
+package org.consort.processes;
+
+import org.jspecify.annotations.NullMarked;
