@@ -1,14 +1,6 @@
 package org.consort.simulation;
 
 import java.nio.ByteBuffer;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import org.consort.Delivery;
-import org.consort.Group;
-import org.consort.MemberId;
-import org.consort.Outcome;
-import org.consort.Receipt;
-import org.consort.spi.Slab;
 import org.consort.spi.model.Entry;
 import org.consort.spi.model.StateMachineContext;
 
@@ -39,13 +31,13 @@ enum BankFlaw {
         if (this == TAKES_STALE_TOKENS && kind == TRANSACTION && bytes.get(bytes.position() + GRANT_FLAG_AT) == 1) {
             // Removes the grant, and clears the flag that announces it.
             ByteBuffer bent = without(bytes, GRANT_FLAG_AT + 1, GRANT_BYTES);
-            return new FlawedEntry(entry, bent.put(GRANT_FLAG_AT, (byte) 0));
+            return FlawedEntry.of(entry, bent.put(GRANT_FLAG_AT, (byte) 0), entry.isLocal());
         }
         if (this == IGNORES_CONDITIONS && kind == PUT_IF) {
             int name = 2 + bytes.get(bytes.position() + 1);
             int key = (bytes.get(bytes.position() + name) & 0xff) + 2;
             ByteBuffer bent = without(bytes, name + key, Long.BYTES);
-            return new FlawedEntry(entry, bent.put(0, PUT_ONE));
+            return FlawedEntry.of(entry, bent.put(0, PUT_ONE), entry.isLocal());
         }
         return entry;
     }
@@ -60,116 +52,6 @@ enum BankFlaw {
 
     /** The context as the flawed machine uses it. */
     StateMachineContext inject(StateMachineContext context) {
-        return this == READS_WHAT_IT_HAS ? new StaleReadContext(context) : context;
-    }
-
-    private record FlawedEntry(Entry entry, ByteBuffer bytes) implements Entry {
-        @Override
-        public long index() {
-            return entry.index();
-        }
-
-        @Override
-        public long epoch() {
-            return entry.epoch();
-        }
-
-        @Override
-        public MemberId sender() {
-            return entry.sender();
-        }
-
-        @Override
-        public int ordinal() {
-            return entry.ordinal();
-        }
-
-        @Override
-        public boolean isLocal() {
-            return entry.isLocal();
-        }
-
-        @Override
-        public Slab slab() {
-            return entry.slab();
-        }
-
-        @Override
-        public int offset() {
-            return entry.offset();
-        }
-
-        @Override
-        public int length() {
-            return bytes.remaining();
-        }
-
-        @Override
-        public ByteBuffer payload() {
-            return bytes.duplicate();
-        }
-    }
-
-    private record StaleReadContext(StateMachineContext context) implements StateMachineContext {
-        @Override
-        public Group group() {
-            return context.group();
-        }
-
-        @Override
-        public CompletableFuture<Outcome<ByteBuffer>> submit(ByteBuffer payload, Delivery level) {
-            return context.submit(payload, level);
-        }
-
-        @Override
-        public void readPoint(Consumer<Outcome<Receipt>> then) {
-            context.execute(() -> then.accept(
-                    new Outcome.Done<>(new Receipt(0, BankWorkload.HAS), new Receipt(0, BankWorkload.HAS))));
-        }
-
-        @Override
-        public void answer(long voteId, ByteBuffer answer) {
-            context.answer(voteId, answer);
-        }
-
-        @Override
-        public void work(Runnable task) {
-            context.work(task);
-        }
-
-        @Override
-        public boolean callback(Runnable task) {
-            return context.callback(task);
-        }
-
-        @Override
-        public void execute(Runnable task) {
-            context.execute(task);
-        }
-
-        @Override
-        public void submitUntilOrdered(ByteBuffer payload) {
-            context.submitUntilOrdered(payload);
-        }
-
-        @Override
-        public long nanoTime() {
-            return context.nanoTime();
-        }
-
-        @Override
-        public long wallClockMillis() {
-            return context.wallClockMillis();
-        }
-
-        @Override
-        public void callAfter(long delayNanos, long token) {
-            context.callAfter(delayNanos, token);
-        }
-
-        @Override
-        public boolean eject(MemberId member, String why) {
-            return context.eject(member, why);
-        }
+        return this == READS_WHAT_IT_HAS ? ForwardingContext.withStaleReads(context, BankWorkload.HAS) : context;
     }
 }

@@ -1,13 +1,9 @@
 package org.consort.simulation;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.consort.Group;
-import org.consort.View;
 import org.consort.database.Database;
 import org.consort.database.KeyRange;
 import org.consort.database.RowEvent;
@@ -15,13 +11,10 @@ import org.consort.database.Watch;
 import org.consort.database.WatchListener;
 import org.consort.database.machine.DatabaseFactory;
 import org.consort.spi.Settings;
-import org.consort.spi.model.Entry;
 import org.consort.spi.model.Model;
-import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.model.WatchCursor;
-import org.consort.spi.protocol.Tally;
 import org.consort.testkit.check.LockSafety;
 import org.consort.testkit.check.StrictSerializability;
 import org.consort.testkit.check.WatchCompleteness;
@@ -38,7 +31,6 @@ final class BankWorkload extends WrappedFactory {
 
     private static final long GAP_NANOS = 8_000_000L;
     private static final int MOST = 150;
-    private static final long TOKEN = Long.MIN_VALUE;
 
     final StrictSerializability serial = new StrictSerializability();
     final LockSafety locks = new LockSafety();
@@ -83,15 +75,14 @@ final class BankWorkload extends WrappedFactory {
 
             @Override
             public StateMachine machine(StateMachineContext context) {
-                return new Driven(
-                        model.machine(flaw.inject(context)),
-                        context,
-                        () -> {
-                            if (flaw == BankFlaw.FORGETS_WATCHES && watch.notifiedRevision() >= 0) {
-                                WatchCursor.of(watch).moveTo(Math.max(watch.notifiedRevision(), api.revision()));
-                            }
-                        },
-                        () -> client.act(api));
+                Runnable restored = () -> {
+                    if (flaw == BankFlaw.FORGETS_WATCHES && watch.notifiedRevision() >= 0) {
+                        WatchCursor.of(watch).moveTo(Math.max(watch.notifiedRevision(), api.revision()));
+                    }
+                };
+                var options = new ClientDriver.Options(
+                        GAP_NANOS, MOST, () -> client.act(api), restored, entry -> List.of(flaw.inject(entry)));
+                return new ClientDriver(model.machine(flaw.inject(context)), context, options);
             }
         };
     }
@@ -114,73 +105,5 @@ final class BankWorkload extends WrappedFactory {
                         event.key() + "=" + event.row().map(BankClient::text).orElse(""))
                 .toList()
                 .toString();
-    }
-
-    /** The database's machine, whose timers also wake the client. */
-    private final class Driven implements StateMachine {
-        private final StateMachine machine;
-        private final StateMachineContext context;
-        private final Runnable restored;
-        private final Runnable client;
-        private int acts;
-        private boolean adopted;
-
-        Driven(StateMachine machine, StateMachineContext context, Runnable restored, Runnable client) {
-            this.machine = machine;
-            this.context = context;
-            this.restored = restored;
-            this.client = client;
-            context.callAfter(GAP_NANOS, TOKEN);
-        }
-
-        @Override
-        public void alarm(long token) {
-            if (token != TOKEN) {
-                machine.alarm(token);
-            } else if (acts++ < MOST) {
-                client.run();
-                context.callAfter(GAP_NANOS, TOKEN);
-            }
-        }
-
-        @Override
-        public ByteBuffer apply(Entry entry) {
-            return machine.apply(flaw.inject(entry));
-        }
-
-        @Override
-        public void viewChanged(View view) {
-            machine.viewChanged(view);
-            if (adopted) {
-                adopted = false;
-                restored.run();
-            }
-        }
-
-        @Override
-        public void tallied(Tally tally, long index) {
-            machine.tallied(tally, index);
-        }
-
-        @Override
-        public Snapshot snapshot() {
-            return machine.snapshot();
-        }
-
-        @Override
-        public void restore(InputStream in) throws IOException {
-            machine.restore(in);
-            adopted = true;
-        }
-
-        @Override
-        public boolean isAwaited() {
-            return machine.isAwaited();
-        }
-
-        @Override
-        public void stop() {
-            machine.stop();
-        }
     }
 }

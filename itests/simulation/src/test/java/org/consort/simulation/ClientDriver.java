@@ -7,16 +7,14 @@ import java.util.List;
 import java.util.function.Function;
 import org.consort.View;
 import org.consort.spi.model.Entry;
-import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
-import org.consort.spi.protocol.Tally;
 
 /**
  * A machine whose timers also drive a client, so that the client does something occasionally as long as the machine is
  * in the group.
  */
-final class ClientDriver implements StateMachine {
+final class ClientDriver extends ForwardingMachine {
 
     private static final long TOKEN = Long.MIN_VALUE;
 
@@ -32,14 +30,13 @@ final class ClientDriver implements StateMachine {
     record Options(
             long gapNanos, int most, Runnable prompt, Runnable restored, Function<Entry, List<Entry>> entryMutator) {}
 
-    private final StateMachine machine;
     private final StateMachineContext context;
     private final Options manner;
     private int prompts;
     private boolean adopted;
 
     ClientDriver(StateMachine machine, StateMachineContext context, Options manner) {
-        this.machine = machine;
+        super(machine);
         this.context = context;
         this.manner = manner;
         context.callAfter(manner.gapNanos(), TOKEN);
@@ -65,11 +62,6 @@ final class ClientDriver implements StateMachine {
     }
 
     @Override
-    public void receive(Entry entry) {
-        machine.receive(entry);
-    }
-
-    @Override
     public void viewChanged(View view) {
         machine.viewChanged(view);
         if (adopted) {
@@ -79,28 +71,8 @@ final class ClientDriver implements StateMachine {
     }
 
     @Override
-    public void tallied(Tally tally, long index) {
-        machine.tallied(tally, index);
-    }
-
-    @Override
-    public Snapshot snapshot() {
-        return machine.snapshot();
-    }
-
-    @Override
     public void restore(InputStream in) throws IOException {
         machine.restore(in);
         adopted = true;
-    }
-
-    @Override
-    public boolean isAwaited() {
-        return machine.isAwaited();
-    }
-
-    @Override
-    public void stop() {
-        machine.stop();
     }
 }

@@ -4,12 +4,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.consort.Delivery;
-import org.consort.Group;
-import org.consort.MemberId;
 import org.consort.Outcome;
-import org.consort.Receipt;
 import org.consort.View;
 import org.consort.spi.model.Entry;
 import org.consort.spi.model.StateMachineContext;
@@ -70,68 +66,14 @@ enum EquilibriumFlaw {
 
     /** The context as the flawed machine uses it. */
     StateMachineContext inject(StateMachineContext context) {
-        return this != NONE && context.group().self().name().equals(ONE) ? new FlawedContext(this, context) : context;
-    }
-
-    private record FlawedContext(EquilibriumFlaw flaw, StateMachineContext context) implements StateMachineContext {
-        @Override
-        public CompletableFuture<Outcome<ByteBuffer>> submit(ByteBuffer payload, Delivery level) {
-            return context.submit(level == Delivery.BEST_EFFORT ? flaw.onSend(payload) : payload, level);
+        if (this == NONE || !context.group().self().name().equals(ONE)) {
+            return context;
         }
-
-        @Override
-        public Group group() {
-            return context.group();
-        }
-
-        @Override
-        public void readPoint(Consumer<Outcome<Receipt>> then) {
-            context.readPoint(then);
-        }
-
-        @Override
-        public void answer(long voteId, ByteBuffer answer) {
-            context.answer(voteId, answer);
-        }
-
-        @Override
-        public void work(Runnable task) {
-            context.work(task);
-        }
-
-        @Override
-        public boolean callback(Runnable task) {
-            return context.callback(task);
-        }
-
-        @Override
-        public void execute(Runnable task) {
-            context.execute(task);
-        }
-
-        @Override
-        public void submitUntilOrdered(ByteBuffer payload) {
-            context.submitUntilOrdered(payload);
-        }
-
-        @Override
-        public long nanoTime() {
-            return context.nanoTime();
-        }
-
-        @Override
-        public long wallClockMillis() {
-            return context.wallClockMillis();
-        }
-
-        @Override
-        public void callAfter(long delayNanos, long token) {
-            context.callAfter(delayNanos, token);
-        }
-
-        @Override
-        public boolean eject(MemberId member, String why) {
-            return context.eject(member, why);
-        }
+        return new ForwardingContext(context) {
+            @Override
+            public CompletableFuture<Outcome<ByteBuffer>> submit(ByteBuffer payload, Delivery level) {
+                return super.submit(level == Delivery.BEST_EFFORT ? onSend(payload) : payload, level);
+            }
+        };
     }
 }

@@ -3,13 +3,10 @@ package org.consort.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.consort.ProtocolStack;
 import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -17,7 +14,6 @@ import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
-import org.consort.testkit.sim.SeededRandom;
 import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.Trace;
@@ -33,7 +29,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class EquilibriumTest {
 
-    private static final int MEMBERS = 4;
     private static final int MAX_SEEDS = 20;
     private static final long FAULTS_MILLIS = 1_200;
 
@@ -127,32 +122,8 @@ class EquilibriumTest {
     }
 
     private static Schedule schedule(long seed, boolean faulty) {
-        SeededRandom random = new SeededRandom(seed * 13);
-        List<Schedule.Timed> faults = new ArrayList<>();
-        for (long left = faulty ? random.between(0, 6) : 0; left > 0; left--) {
-            faults.add(new Schedule.Timed(random.between(50, FAULTS_MILLIS), fault(random)));
-        }
-
-        faults.sort(Comparator.comparingLong(Schedule.Timed::atMillis));
-        return Schedule.quiet(seed, MEMBERS)
-                .load(new Schedule.Load(MILLIS, 100_000, 100, 0.8))
-                .faults(faults.toArray(new Schedule.Timed[0]));
-    }
-
-    /** No fault hits the oldest member: what was not settled is lost with the members that know of it, so one of them has to remain. */
-    private static Fault fault(SeededRandom random) {
-        String who = RandomSchedules.name(1 + random.below(MEMBERS - 1));
-        return switch (random.below(7)) {
-            case 0 -> new Fault.Crash(who, random.chance(0.5), random.between(100, 800));
-            case 1 -> new Fault.Pause(who, random.between(100, 1_200));
-            case 2 -> new Fault.Split(Set.of(who), random.between(200, 1_500));
-            case 3 -> new Fault.Join(RandomSchedules.name(MEMBERS + random.below(2)));
-            case 4 ->
-                new Fault.Restack(
-                        who, new ProtocolStack(random.chance(0.5) ? RingFactory.TYPE : QuorumFactory.TYPE, Map.of()));
-            case 5 -> new Fault.Replace(who, Fault.Part.MODEL, random.between(1, 150));
-            default ->
-                new Fault.FalseSuspicion(who, RandomSchedules.name(random.below(MEMBERS)), random.between(100, 700));
-        };
+        Schedule quiet = ModelSchedules.quiet(seed, MILLIS, 100_000);
+        // One member is spared, because unsettled values are lost with the last member that knows them.
+        return faulty ? quiet.faults(ModelSchedules.faults(seed * 13, FAULTS_MILLIS, 1)) : quiet;
     }
 }

@@ -4,15 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import org.consort.Delivery;
-import org.consort.Group;
-import org.consort.MemberId;
-import org.consort.Outcome;
-import org.consort.Receipt;
-import org.consort.spi.Slab;
 import org.consort.spi.model.Entry;
 import org.consort.spi.model.StateMachineContext;
 
@@ -140,97 +132,6 @@ enum MemoryFlaw {
 
     /** The context as the flawed machine uses it. */
     StateMachineContext inject(StateMachineContext context) {
-        return this == READS_WHAT_IT_HAS ? new StaleReadContext(context) : context;
-    }
-
-    /** What an entry has, which may be kept longer than that. */
-    private record FlawedEntry(long index, long epoch, MemberId sender, int ordinal, boolean isLocal, ByteBuffer bytes)
-            implements Entry {
-
-        static FlawedEntry of(Entry entry, ByteBuffer bytes, boolean isLocal) {
-            return new FlawedEntry(entry.index(), entry.epoch(), entry.sender(), entry.ordinal(), isLocal, bytes);
-        }
-
-        @Override
-        public Slab slab() {
-            return Slab.copyOf(bytes);
-        }
-
-        @Override
-        public int offset() {
-            return 0;
-        }
-
-        @Override
-        public int length() {
-            return bytes.remaining();
-        }
-
-        @Override
-        public ByteBuffer payload() {
-            return bytes.duplicate();
-        }
-    }
-
-    private record StaleReadContext(StateMachineContext context) implements StateMachineContext {
-        @Override
-        public Group group() {
-            return context.group();
-        }
-
-        @Override
-        public CompletableFuture<Outcome<ByteBuffer>> submit(ByteBuffer payload, Delivery level) {
-            return context.submit(payload, level);
-        }
-
-        @Override
-        public void readPoint(Consumer<Outcome<Receipt>> then) {
-            context.execute(() -> then.accept(new Outcome.Done<>(new Receipt(0, 0), new Receipt(0, 0))));
-        }
-
-        @Override
-        public void answer(long voteId, ByteBuffer answer) {
-            context.answer(voteId, answer);
-        }
-
-        @Override
-        public void work(Runnable task) {
-            context.work(task);
-        }
-
-        @Override
-        public boolean callback(Runnable task) {
-            return context.callback(task);
-        }
-
-        @Override
-        public void execute(Runnable task) {
-            context.execute(task);
-        }
-
-        @Override
-        public void submitUntilOrdered(ByteBuffer payload) {
-            context.submitUntilOrdered(payload);
-        }
-
-        @Override
-        public long nanoTime() {
-            return context.nanoTime();
-        }
-
-        @Override
-        public long wallClockMillis() {
-            return context.wallClockMillis();
-        }
-
-        @Override
-        public void callAfter(long delayNanos, long token) {
-            context.callAfter(delayNanos, token);
-        }
-
-        @Override
-        public boolean eject(MemberId member, String why) {
-            return context.eject(member, why);
-        }
+        return this == READS_WHAT_IT_HAS ? ForwardingContext.withStaleReads(context, 0) : context;
     }
 }

@@ -3,31 +3,16 @@ package org.consort.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.LongStream;
-import org.consort.ProtocolStack;
-import org.consort.quorum.QuorumFactory;
-import org.consort.ring.RingFactory;
-import org.consort.testkit.sim.ClusterSim;
-import org.consort.testkit.sim.Fault;
-import org.consort.testkit.sim.RandomSchedules;
-import org.consort.testkit.sim.Schedule;
-import org.consort.testkit.sim.SeededRandom;
 import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
-import org.consort.testkit.sim.Trace;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replicated services, while objects come and go, and members crash, pause, join, are cut off, and change their stack. Planted flaws are caught. */
 class NotesTest {
 
-    private static final int MEMBERS = 4;
     private static final int MAX_SEEDS = 400;
     private static final long MILLIS = 2_200;
 
@@ -104,41 +89,7 @@ class NotesTest {
     }
 
     private static SimResult run(NotesWorkload notes, long seed) {
-        return ClusterSim.runOnce(
-                new ClusterSim.Plan(
-                        List.of(new RingFactory(), new QuorumFactory()),
-                        List.of(notes),
-                        Map.of(),
-                        Optional.of(left -> true)),
-                schedule(seed),
-                Trace.none());
-    }
-
-    private static Schedule schedule(long seed) {
-        SeededRandom random = new SeededRandom(seed * 7);
-        List<Schedule.Timed> faults = new ArrayList<>();
-        for (long left = random.between(0, 6); left > 0; left--) {
-            faults.add(new Schedule.Timed(random.between(50, MILLIS), fault(random)));
-        }
-        faults.sort(Comparator.comparingLong(Schedule.Timed::atMillis));
-        return Schedule.quiet(seed, MEMBERS)
-                .load(new Schedule.Load(MILLIS, 20_000, 100, 0.8))
-                .faults(faults.toArray(new Schedule.Timed[0]));
-    }
-
-    private static Fault fault(SeededRandom random) {
-        String who = RandomSchedules.name(random.below(MEMBERS));
-        return switch (random.below(7)) {
-            case 0 -> new Fault.Crash(who, random.chance(0.5), random.between(100, 800));
-            case 1 -> new Fault.Pause(who, random.between(100, 1_200));
-            case 2 -> new Fault.Split(Set.of(who), random.between(200, 1_500));
-            case 3 -> new Fault.Join(RandomSchedules.name(MEMBERS + random.below(2)));
-            case 4 ->
-                new Fault.Restack(
-                        who, new ProtocolStack(random.chance(0.5) ? RingFactory.TYPE : QuorumFactory.TYPE, Map.of()));
-            case 5 -> new Fault.Replace(who, Fault.Part.MODEL, random.between(1, 150));
-            default ->
-                new Fault.FalseSuspicion(who, RandomSchedules.name(random.below(MEMBERS)), random.between(100, 700));
-        };
+        return ModelSchedules.run(
+                notes, ModelSchedules.quiet(seed, MILLIS, 20_000).faults(ModelSchedules.faults(seed * 7, MILLIS, 0)));
     }
 }

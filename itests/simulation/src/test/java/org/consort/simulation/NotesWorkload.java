@@ -3,25 +3,20 @@ package org.consort.simulation;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.consort.Group;
-import org.consort.View;
 import org.consort.service.Services;
 import org.consort.services.machine.ServicesFactory;
 import org.consort.services.replication.ActiveAlgorithm;
 import org.consort.services.replication.HotStandbyAlgorithm;
 import org.consort.spi.Settings;
-import org.consort.spi.model.Entry;
 import org.consort.spi.model.Model;
-import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
-import org.consort.spi.protocol.Tally;
 import org.consort.testkit.check.CallsExactlyOnce;
 import org.consort.testkit.sim.SeededRandom;
 
@@ -92,14 +87,13 @@ final class NotesWorkload extends WrappedFactory {
     }
 
     /** The services' machine, whose timers also wake the client. */
-    private final class Driven implements StateMachine {
-        private final StateMachine machine;
+    private final class Driven extends ForwardingMachine {
         private final StateMachineContext context;
         private final NotesClient client;
         private int acts;
 
         Driven(StateMachine machine, StateMachineContext context, NotesClient client) {
-            this.machine = machine;
+            super(machine);
             this.context = context;
             this.client = client;
             context.callAfter(GAP_NANOS, TOKEN);
@@ -119,38 +113,8 @@ final class NotesWorkload extends WrappedFactory {
         }
 
         @Override
-        public ByteBuffer apply(Entry entry) {
-            return machine.apply(entry);
-        }
-
-        @Override
-        public void viewChanged(View view) {
-            machine.viewChanged(view);
-        }
-
-        @Override
-        public void tallied(Tally tally, long index) {
-            machine.tallied(tally, index);
-        }
-
-        @Override
-        public Snapshot snapshot() {
-            return machine.snapshot();
-        }
-
-        @Override
         public void restore(InputStream in) throws IOException {
             machine.restore(new ByteArrayInputStream(flaw.inject(in.readAllBytes())));
-        }
-
-        @Override
-        public boolean isAwaited() {
-            return machine.isAwaited();
-        }
-
-        @Override
-        public void stop() {
-            machine.stop();
         }
     }
 }

@@ -11,12 +11,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.consort.Group.State;
 import org.consort.MemberId;
-import org.consort.View;
 import org.consort.host.modules.ProtocolGuard;
 import org.consort.spi.Settings;
-import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
-import org.consort.spi.protocol.ProtocolFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -104,22 +101,7 @@ class HangDetectorTest {
                     host.run();
                     return null;
                 });
-        guard.create(new Acme(code), new Settings("acme", Map.of()), new MemberId("a", 1), context);
-    }
-
-    private record Acme(Consumer<ProtocolContext> code) implements ProtocolFactory {
-        @Override
-        public String type() {
-            return "acme";
-        }
-
-        @Override
-        public void validate(Settings settings, View view) {}
-
-        @Override
-        public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
-            code.accept(context);
-            return new Sequencer.Factory().create(settings, self, context);
-        }
+        var acme = new ObservedSequencer("acme", (self, guarded) -> code.accept(guarded));
+        guard.create(acme, new Settings("acme", Map.of()), new MemberId("a", 1), context);
     }
 }
