@@ -157,7 +157,9 @@ class BlockingCallsTest {
         try {
             for (int i = 0; i < 60; i++) {
                 try (Node node = Node.start(NodeSettings.named("z").with("tcp", "port", "0"))) {
-                    node.join(GroupSettings.named("z")).joined().get(10, TimeUnit.SECONDS);
+                    node.join(GroupSettings.named("z").with("found.delay.ms", "0"))
+                            .joined()
+                            .get(10, TimeUnit.SECONDS);
                 }
             }
         } finally {

@@ -243,7 +243,7 @@ class FailedRequestsTest {
     }
 
     private Group joined() throws Exception {
-        Group group = node.join(GroupSettings.named("failures"));
+        Group group = node.join(GroupSettings.named("failures").with("found.delay.ms", "0"));
         result(group.joined());
         return group;
     }
