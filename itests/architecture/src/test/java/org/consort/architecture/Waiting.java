@@ -18,7 +18,8 @@ final class Waiting {
     /** The other modules wait only on threads of their own. */
     static boolean appliesTo(Module module) {
         return module.path()
-                .matches("api|(protocols|transports|abstractions)/.*|distribution/(deployer|scheduler)|itests/junit");
+                .matches(
+                        "api|(protocols|transports|abstractions)/.*|distribution/.*/(deployer|scheduler)|itests/junit");
     }
 
     static List<String> violations(JavaClasses classes) {
