@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class BackupRunbookTest extends ContainerFixture {
     @Test
-    void the_commands_print_what_the_page_says() throws Exception {
+    void the_commands_print_the_documented_output() throws Exception {
         homes = TestHome.create(folder, "a");
         TestHome home = homes.get(0);
         Files.writeString(

@@ -83,7 +83,7 @@ class BlockingCallsTest {
     }
 
     @Test
-    void a_listener_that_waits_for_an_outcome_is_told_that_this_would_never_end() throws Exception {
+    void a_listener_that_waits_for_an_outcome_gets_an_exception() throws Exception {
         List<Group> groups = two();
         Group group = groups.get(0);
         CompletableFuture<Throwable> thrown = new CompletableFuture<>();
@@ -111,7 +111,8 @@ class BlockingCallsTest {
     }
 
     @Test
-    void a_callback_that_waits_until_its_node_has_left_is_told_so_and_one_that_closes_it_ends() throws Exception {
+    void a_callback_that_waits_until_its_node_has_left_gets_an_exception_and_one_that_closes_it_ends()
+            throws Exception {
         Group group = two().get(0);
         CompletableFuture<Throwable> thrown = new CompletableFuture<>();
         CompletableFuture<Boolean> closed = new CompletableFuture<>();
@@ -136,7 +137,7 @@ class BlockingCallsTest {
     }
 
     @Test
-    void who_waits_for_an_object_is_told_when_the_node_has_left() throws Exception {
+    void waiting_for_an_object_fails_when_the_node_has_left() throws Exception {
         int port = TestHome.freePort();
         Group group = join("a", port, port);
         Services services = group.get(Services.class);

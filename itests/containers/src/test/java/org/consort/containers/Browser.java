@@ -50,7 +50,7 @@ final class Browser implements AutoCloseable {
             throw new AssertionError("the console's test needs Chromium and its driver on the PATH; "
                     + "'apt-get install chromium chromium-driver' brings both");
         }
-        // It warns that it has no special commands for this version of the browser, which nobody needs here.
+        // It warns that it has no special commands for this version of the browser, which the tests do not need.
         SELENIUM.setLevel(Level.SEVERE);
         ChromeOptions options =
                 new ChromeOptions().setBinary(browser.orElseThrow().toFile());
@@ -80,7 +80,7 @@ final class Browser implements AutoCloseable {
 
     /** Waits until an element is there and shows this text. */
     void await(String selector, String text) throws Exception {
-        Await.until(selector + " says '" + text + "'", () -> text(selector).contains(text), () -> text("body"));
+        Await.until(selector + " contains '" + text + "'", () -> text(selector).contains(text), () -> text("body"));
     }
 
     /** Waits until nothing of this kind shows this text. */
@@ -98,24 +98,24 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    /** Clicks on what says this, as soon as it is there. */
+    /** Clicks the element with this text, as soon as it is there. */
     void click(String selector, String text) throws Exception {
         Await.until(selector + " '" + text + "'", () -> find(selector, text).isPresent(), () -> text("body"));
         find(selector, text).orElseThrow().click();
     }
 
-    /** Picks what says this from a list that drops down, as soon as it is there. */
+    /** Selects the option with this text, as soon as it is there. */
     void choose(String selector, String text) throws Exception {
         click(selector + " option", text);
     }
 
     private Optional<WebElement> find(String selector, String text) {
         return driver.findElements(By.cssSelector(selector)).stream()
-                .filter(element -> says(element, text))
+                .filter(element -> hasText(element, text))
                 .findFirst();
     }
 
-    private static boolean says(WebElement element, String text) {
+    private static boolean hasText(WebElement element, String text) {
         try {
             return element.getText().startsWith(text);
         } catch (StaleElementReferenceException e) {
@@ -153,7 +153,7 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    /** The page asked nobody but its own node for anything, and the browser had nothing to object to. */
+    /** Checks that the page sent requests only to its own node, and that the browser logged no errors. */
     void assertClean() {
         assertEquals(
                 List.of(),

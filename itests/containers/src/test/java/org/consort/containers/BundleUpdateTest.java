@@ -44,15 +44,15 @@ class BundleUpdateTest {
 
     @Test
     void a_transport_that_maps_files_and_has_a_driver_is_replaced_20_times_under_load() throws Exception {
-        replaces("consort-aeron", home -> home.meetBy("aeron"));
+        replaces("consort-aeron", home -> home.useTransport("aeron"));
     }
 
     private void replaces(String name) throws Exception {
         replaces(name, home -> {});
     }
 
-    private void replaces(String name, ContainerGroup.Furnishing furnishing) throws Exception {
-        try (ContainerGroup group = new ContainerGroup(folder, furnishing, "a", "b", "c")) {
+    private void replaces(String name, ContainerGroup.HomeSetup setup) throws Exception {
+        try (ContainerGroup group = new ContainerGroup(folder, setup, "a", "b", "c")) {
             Map<String, String> before = group.ask(1, "report");
             Map<String, String> others = group.ask(0, "report");
             // Once before anything is counted: threads and files that stay are created the first time.

@@ -109,7 +109,7 @@ class CloneTest {
     }
 
     @Test
-    void a_build_that_fails_says_so_with_its_last_words() throws Exception {
+    void a_build_that_fails_prints_the_end_of_its_log() throws Exception {
         tool("java", JAVA);
         tool("javac", JAVA);
         tool("mvn", "#!/bin/sh\necho '[ERROR] a bracket is missing'\nexit 1\n");

@@ -10,7 +10,7 @@ import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A container starts with what its files say now. */
+/** A container starts with the current contents of its files. */
 @Tag("full")
 class ConfigurationFilesTest extends ContainerFixture {
 

@@ -61,7 +61,7 @@ class ConsolePageTest {
     }
 
     @Test
-    void a_blocked_group_says_so_and_why_and_does_not_look_like_a_healthy_one() throws Exception {
+    void a_blocked_group_shows_the_reason_and_does_not_look_like_a_healthy_one() throws Exception {
         ObjectNode pulse = CannedNode.pulse("quorum", THREE);
         open(pulse);
         browser.await("h1", "3 members in a quorum led by a");
@@ -81,7 +81,7 @@ class ConsolePageTest {
     }
 
     @Test
-    void a_warning_of_a_group_that_goes_on_is_shown() throws Exception {
+    void a_warning_of_a_group_that_continues_is_shown() throws Exception {
         ObjectNode pulse = CannedNode.pulse("ring", THREE);
         pulse.withObject("/group").put("why", "another group with this name is running, with x");
         open(pulse);
@@ -117,7 +117,7 @@ class ConsolePageTest {
 
     @ParameterizedTest
     @CsvSource({"ring, 3", "ring, 8", "ring, 20", "ring, 60", "quorum, 3", "quorum, 20", "quorum, 60"})
-    void members_can_be_told_apart_at_any_width_and_in_the_dark(String protocol, int count) throws Exception {
+    void members_are_distinguishable_at_any_width_and_in_the_dark(String protocol, int count) throws Exception {
         List<String> pods = pods(count + 5);
         ObjectNode pulse = CannedNode.pulse(protocol, pods.subList(0, count));
         ObjectNode view = pulse.withArray("/events").addObject();

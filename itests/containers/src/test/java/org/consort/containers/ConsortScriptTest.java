@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the script says when it cannot do what it is asked for. */
+/** The error messages of the script. */
 @Tag("full")
 class ConsortScriptTest {
 
@@ -84,7 +84,7 @@ class ConsortScriptTest {
     }
 
     @Test
-    void a_port_or_name_that_is_none_is_refused_before_a_home_is_made() throws Exception {
+    void a_port_or_name_that_is_invalid_is_refused_before_a_home_is_made() throws Exception {
         String home = folder.resolve("new").toString();
         for (String port : new String[] {"abc", "99999", "0", "1234567890123"}) {
             ConsortScript.run("create", "--home", home, "--port", port)
@@ -164,7 +164,7 @@ class ConsortScriptTest {
     }
 
     @Test
-    void a_home_that_cannot_be_made_is_told_with_the_way_out() throws Exception {
+    void a_home_that_cannot_be_made_is_reported() throws Exception {
         Path file = Files.createFile(folder.resolve("file"));
 
         ConsortScript.run("start", "--home", file.toString()).expect(1).says("cannot create a home in " + file);

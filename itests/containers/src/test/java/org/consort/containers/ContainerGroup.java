@@ -20,19 +20,19 @@ final class ContainerGroup implements AutoCloseable {
     private final List<TestHome> homes;
 
     /** What is done to each home before its container starts. */
-    interface Furnishing {
-        void furnish(TestHome home) throws Exception;
+    interface HomeSetup {
+        void apply(TestHome home) throws Exception;
     }
 
     ContainerGroup(Path folder, String... names) throws Exception {
         this(folder, home -> {}, names);
     }
 
-    ContainerGroup(Path folder, Furnishing furnishing, String... names) throws Exception {
+    ContainerGroup(Path folder, HomeSetup setup, String... names) throws Exception {
         Path load = Jars.messageLoad(folder);
         homes = TestHome.make(folder, names);
         for (TestHome home : homes) {
-            furnishing.furnish(home);
+            setup.apply(home);
             EmbeddedContainer container = new EmbeddedContainer(home);
             containers.add(container);
             container.add(load);

@@ -16,7 +16,7 @@ import java.util.List;
  * @param method of HTTP
  * @param address the whole of it
  * @param body of the request; empty if there is none
- * @param user as {@code NAME:PASSWORD}; empty if nobody is named
+ * @param user as {@code NAME:PASSWORD}; empty for an anonymous request
  */
 record Curl(String method, String address, String body, String user) {
 

@@ -54,7 +54,7 @@ class DatabaseServiceTest extends ContainerFixture {
 
     /** What {@link Jars#databaseLoad} does in these containers. */
     static LoadBundles loads(List<EmbeddedContainer> containers) {
-        return new LoadBundles(containers, "clerk", "acknowledged");
+        return new LoadBundles(containers, "database", "acknowledged");
     }
 
     static void assertNothingLost(LoadBundles loads) throws Exception {
@@ -67,13 +67,13 @@ class DatabaseServiceTest extends ContainerFixture {
         }
         for (EmbeddedContainer container : loads.containers()) {
             Await.until(
-                    "the same rows, all of them heard of",
+                    "the same rows, with an event for each",
                     () -> loads.ask(container, "rows")
                                     .get("digest")
                                     .equals(loads.ask(loads.containers().get(0), "rows")
                                             .get("digest"))
                             && loads.ask(container, "rows")
-                                    .get("heard")
+                                    .get("observed")
                                     .equals(loads.ask(container, "rows").get("rows")),
                     () -> loads.ask(container, "rows") + " but "
                             + loads.ask(loads.containers().get(0), "rows"));

@@ -41,7 +41,7 @@ class DeployTest extends ContainerFixture {
     }
 
     @Test
-    void a_jar_that_is_broken_or_old_or_lacks_something_changes_nothing_and_is_told() throws Exception {
+    void a_jar_that_is_broken_or_old_or_lacks_something_changes_nothing_and_is_reported() throws Exception {
         try (ContainerGroup group = new ContainerGroup(folder, "a", "b")) {
             String version = version(group);
             Path jar = Jars.of(NAME);
@@ -70,7 +70,7 @@ class DeployTest extends ContainerFixture {
 
     /** The distribution as it is: which bundle manages {@code deploy/} depends on what starts first. */
     @Test
-    void a_jar_that_lay_there_at_the_start_is_looked_after_like_any_other() throws Exception {
+    void a_jar_that_is_present_at_the_start_is_managed_like_any_other() throws Exception {
         TestHome home = singleHome();
         String version;
         try (JarFile shipped = new JarFile(Jars.of(NAME).toFile())) {

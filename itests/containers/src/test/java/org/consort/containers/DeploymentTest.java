@@ -195,7 +195,7 @@ class DeploymentTest {
 
     /** Skipped, and shown as that, where there is no {@code systemd-analyze}. */
     @Test
-    void the_unit_is_one_for_systemd() throws Exception {
+    void systemd_accepts_the_unit() throws Exception {
         Path unit = folder.resolve("consort.service");
         Files.writeString(
                 unit,

@@ -17,7 +17,7 @@ import org.consort.processes.Program;
 import org.consort.processes.Program.Result;
 
 /**
- * Types what a page of the documentation says, command by command, and compares. An ellipsis on the page stands for anything.
+ * Runs the commands of a page of the documentation, and compares their output. An ellipsis on the page stands for anything.
  *
  * @param folder the working directory
  * @param programs a folder of programs beside those of the system
@@ -34,7 +34,7 @@ record DocumentedSession(Path folder, Path programs) {
     private static final int COMMAND_SECONDS = 200;
 
     /** A command and its output; empty if the output does not matter. */
-    private record Step(String command, List<String> says) {}
+    private record Step(String command, List<String> expected) {}
 
     /** Runs all commands of the page. */
     void follow(String page, UnaryOperator<String> adapted) throws Exception {
@@ -54,7 +54,7 @@ record DocumentedSession(Path folder, Path programs) {
                         () -> last.get().output());
             }
             assertEquals(0, last.get().code(), step + ": " + last.get().output());
-            assertTrue(says(last.get(), step), step + ": " + last.get().output());
+            assertTrue(matches(last.get(), step), step + ": " + last.get().output());
         }
     }
 
@@ -67,19 +67,20 @@ record DocumentedSession(Path folder, Path programs) {
     }
 
     private static boolean isDone(Result result, Step step) {
-        return result.code() == 0 && says(result, step);
+        return result.code() == 0 && matches(result, step);
     }
 
     /** Whether the lines are those of the page; blanks count as one. */
-    private static boolean says(Result result, Step step) {
-        List<String> said = result.output().lines().map(DocumentedSession::flat).toList();
-        if (step.says.isEmpty()) {
+    private static boolean matches(Result result, Step step) {
+        List<String> output =
+                result.output().lines().map(DocumentedSession::flat).toList();
+        if (step.expected.isEmpty()) {
             return true;
         }
-        boolean all = said.size() == step.says.size();
-        for (int line = 0; all && line < said.size(); line++) {
-            String pattern = "\\Q" + flat(step.says.get(line)).replace("…", "\\E.*\\Q") + "\\E";
-            all = said.get(line).matches(pattern);
+        boolean all = output.size() == step.expected.size();
+        for (int line = 0; all && line < output.size(); line++) {
+            String pattern = "\\Q" + flat(step.expected.get(line)).replace("…", "\\E.*\\Q") + "\\E";
+            all = output.get(line).matches(pattern);
         }
         return all;
     }

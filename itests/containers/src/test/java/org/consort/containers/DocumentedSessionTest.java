@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands that pages of the documentation tell people to type. */
+/** Runs the commands in the documentation. */
 @Tag("full")
 class DocumentedSessionTest {
 
@@ -32,7 +32,7 @@ class DocumentedSessionTest {
     }
 
     @Test
-    void the_scheduler_does_what_its_walk_through_says() throws Exception {
+    void the_scheduler_works_as_documented() throws Exception {
         List<TestHome> made = TestHome.make(folder, "a", "b", "c");
         homes = made.stream().map(home -> folder.resolve(home.name())).toList();
         program("bin/consort", "exec " + ConsortScript.distribution().resolve("bin/consort") + " \"$@\"");
@@ -49,7 +49,7 @@ class DocumentedSessionTest {
 
     /** Everything is built already, so the build is the only step that this test leaves out. */
     @Test
-    void the_tutorial_does_what_it_says() throws Exception {
+    void the_tutorial_works_as_documented() throws Exception {
         homes = Stream.of("a", "b", "c")
                 .map(name -> folder.resolve("sandbox").resolve(name))
                 .toList();

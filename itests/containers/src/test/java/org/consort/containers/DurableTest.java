@@ -39,7 +39,7 @@ class DurableTest extends ContainerFixture {
         for (int i = 0; i < 6; i++) {
             acknowledged.add(submit(homes.get(i % 3)));
         }
-        // Somebody deletes the logs of two of them. They write new ones.
+        // Two of them lose their logs. They write new ones.
         for (TestHome home : homes.subList(0, 2)) {
             Files.move(home.folder().resolve("data/log-main"), home.folder().resolve("deleted"));
             Await.until("a new log", () -> home.log().contains("disk=works-again"), home::log);

@@ -143,7 +143,7 @@ final class EmbeddedContainer implements AutoCloseable {
         return framework.getBundleContext().registerService(type, object, FrameworkUtil.asDictionary(properties));
     }
 
-    /** What the container says of files in {@code deploy/} that it does not use. */
+    /** The problems that the container reports for files in {@code deploy/} that it does not use. */
     List<?> deployProblems() throws Exception {
         ServiceReference<?> reference =
                 find("org.consort.shell.DeployFolder", "").iterator().next();

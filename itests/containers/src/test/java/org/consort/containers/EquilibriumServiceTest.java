@@ -36,7 +36,7 @@ class EquilibriumServiceTest extends ContainerFixture {
 
     /** What {@link Jars#equilibriumLoad} does in these containers: what a member proposes is learned, although all continue to propose. */
     static LoadBundles loads(List<EmbeddedContainer> containers) {
-        return new LoadBundles(containers, "gauge", "learned");
+        return new LoadBundles(containers, "equilibrium", "learned");
     }
 
     static void assertAgreed(LoadBundles loads) throws Exception {
@@ -45,7 +45,7 @@ class EquilibriumServiceTest extends ContainerFixture {
         for (EmbeddedContainer container : loads.containers()) {
             Await.until(
                     "all that it proposed",
-                    () -> "true".equals(loads.report(container).get("rests"))
+                    () -> "true".equals(loads.report(container).get("idle"))
                             && loads.number(container, loads.done())
                                     >= Long.parseLong(loads.report(container).get("proposed")),
                     () -> loads.report(container).toString());

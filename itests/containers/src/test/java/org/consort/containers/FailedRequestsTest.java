@@ -182,7 +182,7 @@ class FailedRequestsTest {
     }
 
     @Test
-    void requests_before_the_first_join_say_what_to_do() {
+    void requests_before_the_first_join_fail_with_advice() {
         Group group = neverJoined();
         Database database = group.get(Database.class);
         Control control = group.get(Control.class);
@@ -212,7 +212,7 @@ class FailedRequestsTest {
     }
 
     @Test
-    void calls_without_a_future_say_the_same() {
+    void calls_without_a_future_fail_with_the_same_advice() {
         Group group = neverJoined();
         Database database = group.get(Database.class);
         Region region = Session.on(group.get(Memory.class)).region("r");

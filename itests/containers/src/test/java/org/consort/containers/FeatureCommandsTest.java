@@ -198,7 +198,7 @@ class FeatureCommandsTest {
     }
 
     @Test
-    void a_node_that_can_not_run_the_features_is_not_ready_and_tells_only_operators_why() throws Exception {
+    void a_node_that_can_not_run_the_features_is_not_ready_and_shows_the_reason_only_to_operators() throws Exception {
         send(200, request("POST", "/features", SECRET_FEATURE, TOKEN));
         TestHome b = homes.get(1);
         b.addToGroup("features.unprotected = false");

@@ -77,7 +77,7 @@ final class FeatureGroup implements AutoCloseable {
     /** The same, for a view of exactly these nodes. */
     Map<String, String> awaitIdle(List<FeatureNode> members) throws Exception {
         Map<String, String> position = new TreeMap<>();
-        Await.until(members + " are idle", () -> areIdle(members, position), () -> evidence(members));
+        Await.until(members + " are idle", () -> areIdle(members, position), () -> diagnostics(members));
         return position;
     }
 
@@ -97,7 +97,7 @@ final class FeatureGroup implements AutoCloseable {
 
     /** Waits until the group is idle, and checks that it then runs exactly these features. */
     void assertRuns(TestFeature... features) throws Exception {
-        assertEquals(List.of(), differences(idleInventories(nodes), List.of(features)), () -> evidence(nodes));
+        assertEquals(List.of(), differences(idleInventories(nodes), List.of(features)), () -> diagnostics(nodes));
     }
 
     /** Checks that a member runs exactly these features now. */
@@ -156,11 +156,11 @@ final class FeatureGroup implements AutoCloseable {
     }
 
     void awaitStart(TestFeature feature, FeatureNode member) throws Exception {
-        Await.until(member + " starts " + feature, () -> starts(feature).contains(member), () -> evidence(nodes));
+        Await.until(member + " starts " + feature, () -> starts(feature).contains(member), () -> diagnostics(nodes));
     }
 
-    /** What these members say about themselves. */
-    String evidence(List<FeatureNode> members) {
+    /** The status of these members. */
+    String diagnostics(List<FeatureNode> members) {
         StringBuilder all = new StringBuilder("the logs are in " + folder + "\n");
         try {
             for (FeatureNode member : members) {

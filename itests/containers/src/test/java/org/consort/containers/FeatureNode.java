@@ -45,7 +45,7 @@ final class FeatureNode {
     private final ProcessCluster cluster;
     private NodeProcess node;
 
-    /** What the plug-in of a {@link TestFeature} can be told to do. */
+    /** The faults that a test can inject into the plug-in of a {@link TestFeature}. */
     enum Behaviour {
         /** Its activator blocks until it is interrupted. */
         BLOCK,

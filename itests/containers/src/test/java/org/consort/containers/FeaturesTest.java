@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.consort.containers.FeatureNode.Behaviour;
 import org.consort.containers.FeatureNode.Command;
-import org.consort.containers.ReplicatedServiceTest.Teller;
+import org.consort.containers.ReplicatedServiceTest.Caller;
 import org.consort.processes.Await;
 import org.consort.processes.ProcessCluster;
 import org.junit.jupiter.api.AfterAll;
@@ -234,11 +234,11 @@ class FeaturesTest {
         assertEquals(List.of(youngest, oldest, middle), group.starts(registers));
         awaitMoreCalls();
         group.assertRuns(shop, callers, registers);
-        List<Teller> tellers = group.nodes.stream().map(FeaturesTest::teller).toList();
-        for (Teller teller : tellers) {
-            assertEquals("{}", teller.account("report").get("others"), "calls that failed");
+        List<Caller> clients = group.nodes.stream().map(FeaturesTest::caller).toList();
+        for (Caller caller : clients) {
+            assertEquals("{}", caller.account("report").get("others"), "calls that failed");
         }
-        ReplicatedServiceTest.assertNothingLost(tellers, () -> group.evidence(group.nodes));
+        ReplicatedServiceTest.assertNothingLost(clients, () -> group.diagnostics(group.nodes));
         oldest.shell("feature remove registers").expect(0);
         oldest.shell("feature remove callers").expect(0);
         group.assertRuns(shop);
@@ -276,10 +276,10 @@ class FeaturesTest {
     }
 
     private static long calls(FeatureNode node) throws Exception {
-        return Long.parseLong(teller(node).account("report").get("acknowledged"));
+        return Long.parseLong(caller(node).account("report").get("acknowledged"));
     }
 
-    private static Teller teller(FeatureNode node) {
+    private static Caller caller(FeatureNode node) {
         return command -> ReplicatedServiceTest.account(
                 node.shell("test:account " + command).output());
     }
@@ -291,12 +291,12 @@ class FeaturesTest {
     /** A feature with a bundle that exports the interface of the cash registers, and calls them. */
     private static TestFeature callers() throws IOException {
         Map<String, String> headers = Map.of(
-                "Bundle-SymbolicName", "tellers",
+                "Bundle-SymbolicName", "clients",
                 "Export-Package", Jars.LOAD,
                 "Import-Package", "org.osgi.framework,org.consort,org.consort.service",
                 "Only-Calls", "true");
-        Path jar = folder.resolve("tellers-1.jar");
+        Path jar = folder.resolve("clients-1.jar");
         Jars.bundle(jar, headers, Jars.LOAD, "ServiceLoad", "CashRegister", "CashRegisterObject");
-        return next("callers").bundle("org.example:tellers:1");
+        return next("callers").bundle("org.example:clients:1");
     }
 }

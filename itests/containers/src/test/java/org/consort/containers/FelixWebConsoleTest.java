@@ -24,7 +24,7 @@ class FelixWebConsoleTest extends ContainerFixture {
     private static final String GROUP = "etc/org.consort.group-" + TestHome.GROUP + ".cfg";
 
     @Test
-    void a_stack_that_is_picked_in_its_configuration_page_is_gone_over_to_by_the_group() throws Exception {
+    void a_stack_that_is_picked_in_its_configuration_page_is_adopted_by_the_group() throws Exception {
         int port = TestHome.freePort();
         String address = "127.0.0.1:" + port + "/system/console/";
         // Before the containers: without a browser there is nothing to start them for.
@@ -79,7 +79,7 @@ class FelixWebConsoleTest extends ContainerFixture {
                 () -> browser.text("#groups"));
     }
 
-    /** How a request is answered; 0 if nobody listens. */
+    /** The status of a request; 0 if the port is closed. */
     private static int status(String address, String user) throws Exception {
         String encoded = Base64.getEncoder().encodeToString(user.getBytes(StandardCharsets.UTF_8));
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address + "bundles"))

@@ -31,12 +31,12 @@ class ForcedStackTest extends ContainerFixture {
     }
 
     private static int members(TestHome home) throws IOException, InterruptedException {
-        String said = home.run("shell", "group members --json").output();
-        return said.split("\"name\"", -1).length - 1;
+        String output = home.run("shell", "group members --json").output();
+        return output.split("\"name\"", -1).length - 1;
     }
 
     @Test
-    void a_wedged_group_goes_on_by_force_and_takes_in_those_that_come_back() throws Exception {
+    void a_blocked_group_continues_by_force_and_admits_returning_members() throws Exception {
         TestHome a = homes.get(0);
         TestHome b = homes.get(1);
         TestHome c = homes.get(2);
@@ -47,7 +47,7 @@ class ForcedStackTest extends ContainerFixture {
                 .says("--insist");
         a.signal("STOP");
         b.signal("STOP");
-        Await.until("it says that it is blocked", () -> state(c).contains("BLOCKED"), c::log);
+        Await.until("it is blocked", () -> state(c).contains("BLOCKED"), c::log);
 
         c.run("shell", "stack set quorum --wait 3").expect(1).says("no outcome within 3 s");
         c.run("shell", "stack set quorum --insist").expect(1).says("--insist requires --force");

@@ -133,7 +133,7 @@ class HttpTest extends ContainerFixture {
     }
 
     @Test
-    void every_example_of_the_manual_is_answered_as_the_contract_says() throws Exception {
+    void every_example_of_the_manual_is_answered_as_specified() throws Exception {
         start("a", "b", "c");
         OpenApiContract openApi = new OpenApiContract(DOCS.resolve("openapi.yaml"));
         List<Curl> examples = Curl.in(DOCS.resolve("reference/http.md"));

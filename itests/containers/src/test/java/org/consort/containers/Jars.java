@@ -42,17 +42,17 @@ final class Jars {
 
     /** The bundle that writes to its container's database. */
     static Path databaseLoad(Path folder) throws IOException {
-        return user(folder, "test-clerk", "org.consort,org.consort.database", "DatabaseLoad");
+        return user(folder, "test-database", "org.consort,org.consort.database", "DatabaseLoad");
     }
 
     /** The bundle that writes to its container's shared memory. */
     static Path memoryLoad(Path folder) throws IOException {
-        return user(folder, "test-tally", "org.consort,org.consort.memory", "MemoryLoad");
+        return user(folder, "test-memory", "org.consort,org.consort.memory", "MemoryLoad");
     }
 
     /** The bundle that proposes to its container's agreements. */
     static Path equilibriumLoad(Path folder) throws IOException {
-        return user(folder, "test-gauge", "org.consort,org.consort.equilibrium", "EquilibriumLoad");
+        return user(folder, "test-equilibrium", "org.consort,org.consort.equilibrium", "EquilibriumLoad");
     }
 
     /** The bundle that releases nothing when it stops. */
@@ -64,7 +64,7 @@ final class Jars {
     static Path serviceLoad(Path folder) throws IOException {
         return user(
                 folder,
-                "test-teller",
+                "test-caller",
                 "org.consort,org.consort.service",
                 "ServiceLoad",
                 "CashRegister",
@@ -84,7 +84,8 @@ final class Jars {
 
     /** The bundle that watches what the scheduler records. */
     static Path schedulerLoad(Path folder) throws IOException {
-        return user(folder, "test-notary", "org.consort,org.consort.database,org.consort.scheduler", "SchedulerLoad");
+        return user(
+                folder, "test-scheduler", "org.consort,org.consort.database,org.consort.scheduler", "SchedulerLoad");
     }
 
     /** The bundle with a protocol that fails on demand. */
@@ -144,7 +145,7 @@ final class Jars {
     }
 
     /** Another version of a bundle, 0.1.1, in which a class has this wire version for the one it has. */
-    static Path speaking(String bundle, String factory, String wire, Path folder) throws IOException {
+    static Path withWireVersion(String bundle, String factory, String wire, Path folder) throws IOException {
         Path copy = folder.resolve(bundle + "-" + wire + ".jar");
         return copy(of(bundle), copy, Map.of("Bundle-Version", "0.1.1"), (name, bytes) -> {
             if (name.equals(factory)) {

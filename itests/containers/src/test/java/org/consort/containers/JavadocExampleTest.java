@@ -47,7 +47,7 @@ class JavadocExampleTest {
     }
 
     @Test
-    void the_example_does_what_it_says() throws IOException {
+    void the_example_works_as_documented() throws IOException {
         int port = TestHome.freePort();
         try (Node node = Node.start(NodeSettings.named("a").with("tcp", "port", String.valueOf(port)))) {
             Group group = node.join(GroupSettings.named("g").seeds("127.0.0.1:" + port));

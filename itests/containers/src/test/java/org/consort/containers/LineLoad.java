@@ -77,7 +77,7 @@ final class LineLoad implements AutoCloseable {
     void endsExactlyOnce() throws Exception {
         stopping = true;
         Await.until("all lines are decided", () -> done.get() == given.get(), this::toString);
-        assertEquals(Map.of(), lost, "lines that nobody knows of");
+        assertEquals(Map.of(), lost, "lines with an unknown outcome");
         Await.until("equal reports", this::reportsAreComplete, this::toString);
     }
 
@@ -102,7 +102,7 @@ final class LineLoad implements AutoCloseable {
     private void accept() {
         try {
             while (server.isOpen()) {
-                hear(server.accept());
+                receive(server.accept());
             }
         } catch (IOException e) {
             if (server.isOpen()) {
@@ -111,13 +111,13 @@ final class LineLoad implements AutoCloseable {
         }
     }
 
-    private void hear(SocketChannel channel) {
+    private void receive(SocketChannel channel) {
         DriverConnection connection = new DriverConnection(channel);
         AtomicInteger place = new AtomicInteger(members.size());
-        connection.open(text -> hear(connection, "member" + place.get(), text.split(" ")), () -> {});
+        connection.open(text -> receive(connection, "member" + place.get(), text.split(" ")), () -> {});
     }
 
-    private void hear(DriverConnection connection, String member, String[] words) {
+    private void receive(DriverConnection connection, String member, String[] words) {
         switch (words[0]) {
             case "hello" -> members.put(member, connection);
             case "done" -> {

@@ -36,21 +36,21 @@ class MemoryServiceTest extends ContainerFixture {
 
     /** What {@link Jars#memoryLoad} does in these containers. */
     static LoadBundles loads(List<EmbeddedContainer> containers) {
-        return new LoadBundles(containers, "tally", "added");
+        return new LoadBundles(containers, "memory", "added");
     }
 
     static void assertNothingLost(LoadBundles loads) throws Exception {
         loads.stop();
         long all = 0;
         for (EmbeddedContainer container : loads.containers()) {
-            Await.until("it rests", () -> loads.report(container).get("rests").equals("true"));
+            Await.until("it is idle", () -> loads.report(container).get("idle").equals("true"));
             all += loads.number(container, "added");
         }
         long added = all;
         for (EmbeddedContainer container : loads.containers()) {
             Await.until(
-                    "all that was added, and heard of it",
-                    () -> loads.number(container, "sum") == added && loads.number(container, "heard") == added,
+                    "all that was added, with an event for each addition",
+                    () -> loads.number(container, "sum") == added && loads.number(container, "observed") == added,
                     () -> added + " were added, but " + loads.report(container));
             Map<String, String> report = loads.report(container);
             System.out.println("memory: " + report);

@@ -27,7 +27,7 @@ final class NodeFaults {
         this.network = group.cluster.network();
     }
 
-    void inflict(Fault fault, FeatureNode victim) throws IOException, InterruptedException {
+    void inject(Fault fault, FeatureNode victim) throws IOException, InterruptedException {
         switch (fault) {
             case KILL -> victim.kill();
             case PAUSE -> victim.signal("STOP");
@@ -36,12 +36,12 @@ final class NodeFaults {
         faults.put(victim, fault);
     }
 
-    boolean harms(FeatureNode node) {
+    boolean affects(FeatureNode node) {
         return faults.containsKey(node);
     }
 
-    List<FeatureNode> unharmed() {
-        return group.nodes.stream().filter(node -> !harms(node)).toList();
+    List<FeatureNode> healthy() {
+        return group.nodes.stream().filter(node -> !affects(node)).toList();
     }
 
     /** Lets the faults last for this time, and ends them. */

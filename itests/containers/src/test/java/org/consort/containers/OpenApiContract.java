@@ -25,7 +25,7 @@ final class OpenApiContract {
         document = new YAMLMapper().readTree(file.toFile());
     }
 
-    /** Fails unless an answer to a request is what the document says of it. */
+    /** Fails unless a response matches the document. */
     JsonNode check(Curl request, int status, String answer) throws IOException {
         JsonNode responses = operation(request).get("responses");
         JsonNode response = responses.has("" + status) ? responses.get("" + status) : responses.get("default");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A new protocol, from the template to a group under load: follows {@code docs/guide/extending.md}, as somebody from outside would. */
+/** A new protocol, from the template to a group under load: follows {@code docs/guide/extending.md}, as an external developer would. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
 class OwnProtocolTest {
@@ -91,7 +91,7 @@ class OwnProtocolTest {
     }
 
     @Test
-    void status_says_which_version_a_bundle_lacks_and_which_bundle_offers_nothing() throws Exception {
+    void status_reports_which_version_a_bundle_lacks_and_which_bundle_offers_nothing() throws Exception {
         homes = TestHome.make(folder.resolve("bad"), "a");
         TestHome home = homes.get(0);
         home.run("start", "--wait", "60").expect(0);
@@ -99,8 +99,8 @@ class OwnProtocolTest {
         bundle(home, "com.example.late", spi + ";version=\"[9,10)\"");
         bundle(home, "com.example.idle", spi);
 
-        Await.until("the first is told", () -> says(home, "was not installed"), home::log);
-        Await.until("the other is told", () -> says(home, "provides no service"), home::log);
+        Await.until("the first is reported", () -> statusContains(home, "was not installed"), home::log);
+        Await.until("the other is reported", () -> statusContains(home, "provides no service"), home::log);
         home.run("status")
                 .expect(2)
                 .says("com.example.late.jar was not installed: it needs package " + spi
@@ -110,7 +110,7 @@ class OwnProtocolTest {
         home.run("shell", "stack list").expect(0).says("consort-ring").says("transport");
     }
 
-    private static boolean says(TestHome home, String part) throws Exception {
+    private static boolean statusContains(TestHome home, String part) throws Exception {
         return home.run("status").output().contains(part);
     }
 

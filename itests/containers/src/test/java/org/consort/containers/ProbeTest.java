@@ -24,12 +24,11 @@ import org.junit.jupiter.api.Test;
 class ProbeTest extends ContainerFixture {
 
     /** Two probes in a row fail only if nobody answers for as long as the shipped {@code livenessProbe} waits between them. */
-    private static final long FORGIVEN_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long PROBE_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final Duration LESS_THAN_A_TIMEOUT = Duration.ofSeconds(5);
 
-    /** No answer. */
-    private static final int NOBODY = 0;
+    private static final int NO_ANSWER = 0;
 
     private final HttpClient client = HttpClient.newHttpClient();
     private long answeredNanos;
@@ -44,7 +43,7 @@ class ProbeTest extends ContainerFixture {
         } catch (HttpTimeoutException e) {
             throw new AssertionError(address + " neither answers nor closes the connection", e);
         } catch (IOException e) {
-            return NOBODY;
+            return NO_ANSWER;
         }
     }
 
@@ -66,7 +65,7 @@ class ProbeTest extends ContainerFixture {
                     if (status(port, "live") == 200) {
                         answeredNanos = System.nanoTime();
                     }
-                    assertTrue(System.nanoTime() - answeredNanos < FORGIVEN_NANOS, "nobody has answered for long");
+                    assertTrue(System.nanoTime() - answeredNanos < PROBE_PERIOD_NANOS, "nobody has answered for long");
                     return status(port, "ready") == 200;
                 },
                 home::log);
@@ -84,7 +83,7 @@ class ProbeTest extends ContainerFixture {
 
             int second = TestHome.freePort();
             home.configure("org.consort.http", "port = " + second);
-            Await.until("the first port closes", () -> statusUnlessMissing(first) == NOBODY, home::log);
+            Await.until("the first port closes", () -> statusUnlessMissing(first) == NO_ANSWER, home::log);
             assertTimeout(
                     LESS_THAN_A_TIMEOUT,
                     () -> Await.until("the second port opens", () -> statusUnlessMissing(second) == 200, home::log));
@@ -113,7 +112,7 @@ class ProbeTest extends ContainerFixture {
         home.configure("org.consort.http", "port = " + TestHome.freePort(), "prot = 1");
         home.run("start", "--wait", "60").says("'prot'");
 
-        assertEquals(NOBODY, status(port, "live"));
+        assertEquals(NO_ANSWER, status(port, "live"));
     }
 
     @Test

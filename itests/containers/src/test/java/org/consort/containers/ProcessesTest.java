@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ProcessesTest extends ContainerFixture {
 
     @Test
-    void start_waits_for_the_group_and_status_tells_all_three_states() throws Exception {
+    void start_waits_for_the_group_and_status_reports_all_three_states() throws Exception {
         TestHome home = make("a").get(0);
 
         // An editor may leave a space after the name.
@@ -90,7 +90,7 @@ class ProcessesTest extends ContainerFixture {
 
         two.get(1).run("start", "--wait", "1");
         Await.until(
-                "the second one says what keeps it out",
+                "the second one reports why it is rejected",
                 () -> {
                     Result now = two.get(1).run("status");
                     return now.code() == 2 && now.output().contains("name");
@@ -101,7 +101,7 @@ class ProcessesTest extends ContainerFixture {
     }
 
     @Test
-    void status_says_that_a_scheduler_runs_no_jobs_in_an_unprotected_group() throws Exception {
+    void status_reports_that_a_scheduler_runs_no_jobs_in_an_unprotected_group() throws Exception {
         TestHome home = make("a").get(0);
         home.run("start").expect(0);
 

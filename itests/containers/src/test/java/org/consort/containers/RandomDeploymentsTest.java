@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Random installations, updates and removals at five containers, while up to two of them are killed, paused or cut off. After each one, the test
- * compares what the members run with what the submitters were told. The seed fixes the random choices, but not the timing.
+ * compares what the members run with the results that the submitters received. The seed fixes the random choices, but not the timing.
  */
 @Tag("outside")
 class RandomDeploymentsTest {
@@ -53,7 +53,7 @@ class RandomDeploymentsTest {
     private FeatureGroup group;
     private NodeFaults faults;
 
-    /** What a submitter was told. */
+    /** The result that a submitter received. */
     private enum Answer {
         COMMITTED,
         ROLLED_BACK,
@@ -104,7 +104,7 @@ class RandomDeploymentsTest {
     }
 
     @Test
-    void all_members_run_what_the_submitters_were_told_whenever_the_group_is_idle() throws Exception {
+    void all_members_run_what_was_reported_to_the_submitters_whenever_the_group_is_idle() throws Exception {
         System.out.println("features: seed " + SEED + " (-Dconsort.seed), homes in " + folder);
         // The archive of classes shortens each restart.
         ConsortScript.run("prepare").expect(0);
@@ -137,8 +137,8 @@ class RandomDeploymentsTest {
 
     private void deploy(int number) throws Exception {
         long began = System.nanoTime();
-        String view = group.awaitIdle(faults.unharmed()).get("view");
-        FeatureNode submitter = any(faults.unharmed());
+        String view = group.awaitIdle(faults.healthy()).get("view");
+        FeatureNode submitter = any(faults.healthy());
         Change change = change(number);
         System.out.println(number + ": " + change + " at " + submitter);
         Command command = change.submit(submitter);
@@ -175,12 +175,12 @@ class RandomDeploymentsTest {
             next.where(any(List.of("role=worker", "zone=east")));
         }
         boolean lacksEvents = name.equals(PROPERTIES) && !installed.containsKey(EVENTS);
-        Flaw flaw = lacksEvents ? Flaw.UNRESOLVED : spoil(next);
+        Flaw flaw = lacksEvents ? Flaw.UNRESOLVED : addFlaw(next);
         return new Change(installed.containsKey(name) ? "update" : "install", name, Optional.of(next), flaw);
     }
 
     /** Gives one version in five a flaw. */
-    private Flaw spoil(TestFeature next) throws IOException {
+    private Flaw addFlaw(TestFeature next) throws IOException {
         Flaw flaw = random.nextInt(5) > 0 ? Flaw.NONE : any(List.of(Flaw.UNRESOLVED, Flaw.THROWS, Flaw.UNHEALTHY));
         switch (flaw) {
             case UNRESOLVED -> next.importing("org.example.missing");
@@ -190,7 +190,7 @@ class RandomDeploymentsTest {
                 }
             }
             case UNHEALTHY ->
-                any(faults.unharmed().stream()
+                any(faults.healthy().stream()
                                 .filter(node -> group.selects(next, node))
                                 .toList())
                         .order(next, Behaviour.BE_UNHEALTHY);
@@ -201,13 +201,13 @@ class RandomDeploymentsTest {
 
     // ---- faults
 
-    /** At a random point of the deployment, harms one or two members, or lets the absent ones return. */
+    /** At a random point of the deployment, affects one or two members, or lets the absent ones return. */
     private void disturb(Command command, FeatureNode submitter) throws Exception {
         int lines = random.nextInt(PROGRESS_LINES);
         Await.until(
                 "progress", () -> command.code().isDone() || progress(command) >= lines, command.output()::toString);
         String moment = moment(command);
-        int spare = faults.unharmed().size() - (SIZE / 2 + 1);
+        int spare = faults.healthy().size() - (SIZE / 2 + 1);
         if (random.nextInt(3) > spare) {
             faults.heal();
             count("return " + moment);
@@ -215,8 +215,8 @@ class RandomDeploymentsTest {
         }
         for (int victims = 1 + random.nextInt(4) / 3; victims > 0 && spare > 0; victims--, spare--) {
             NodeFaults.Fault fault = any(List.of(NodeFaults.Fault.values()));
-            FeatureNode victim = any(faults.unharmed());
-            faults.inflict(fault, victim);
+            FeatureNode victim = any(faults.healthy());
+            faults.inject(fault, victim);
             System.out.println("    " + fault + " " + victim + " " + moment);
             count(fault.name());
             count("fault " + moment);
@@ -228,8 +228,8 @@ class RandomDeploymentsTest {
     private void endFaultsThatDelay(FeatureNode submitter) throws Exception {
         if (random.nextInt(4) == 0) {
             faults.healAfter(Duration.ofMillis(random.nextInt(2 * SUSPICION_MILLIS)));
-        } else if (faults.harms(submitter)) {
-            group.awaitIdle(faults.unharmed());
+        } else if (faults.affects(submitter)) {
+            group.awaitIdle(faults.healthy());
             faults.heal();
         }
     }
@@ -268,7 +268,7 @@ class RandomDeploymentsTest {
 
     /** If the submitter does not know the outcome, the members must agree with the history. */
     private void checkMembers(Change change, Answer answer) throws Exception {
-        List<FeatureNode> members = faults.unharmed();
+        List<FeatureNode> members = faults.healthy();
         Map<FeatureNode, Set<String>> inventories = group.idleInventories(members);
         long decided = Long.parseLong(group.awaitIdle(members).get("revision"));
         if (answer == Answer.COMMITTED || (answer == Answer.UNKNOWN && decided > revision)) {

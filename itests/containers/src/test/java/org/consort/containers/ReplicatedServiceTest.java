@@ -37,7 +37,7 @@ class ReplicatedServiceTest extends ContainerFixture {
     private static final Pattern PAIR = Pattern.compile("([a-z.-]+)=(\\{[^}]*}|[^,{}]+)");
 
     /** Reports what it has done. */
-    interface Teller {
+    interface Caller {
         Map<String, String> account(String command) throws Exception;
     }
 
@@ -47,31 +47,31 @@ class ReplicatedServiceTest extends ContainerFixture {
         for (TestHome home : TestHome.make(folder, "a", "b", "c")) {
             embed(home, jar);
         }
-        List<Teller> tellers = tellers(loads(containers));
-        awaitMore(tellers);
+        List<Caller> callers = callers(loads(containers));
+        awaitMore(callers);
         for (int i = 0; i < TIMES; i++) {
             containers.get(i % 3).update("consort-services", Jars.of("consort-services"));
-            awaitMore(tellers);
-            containers.get(i % 2).update("test-teller", jar);
-            awaitMore(tellers);
+            awaitMore(callers);
+            containers.get(i % 2).update("test-caller", jar);
+            awaitMore(callers);
         }
-        assertNothingLost(tellers, () -> evidence(tellers));
+        assertNothingLost(callers, () -> diagnostics(callers));
     }
 
     @Test
-    void a_service_goes_on_when_the_process_of_its_primary_is_killed() throws Exception {
+    void a_service_continues_when_the_process_of_its_primary_is_killed() throws Exception {
         Path jar = Jars.serviceLoad(folder);
         homes = TestHome.make(folder, "a", "b", "c");
-        List<Teller> tellers = new ArrayList<>();
+        List<Caller> callers = new ArrayList<>();
         for (TestHome home : homes) {
             Files.copy(
                     jar,
-                    Files.createDirectories(home.folder().resolve("deploy")).resolve("test-teller.jar"));
+                    Files.createDirectories(home.folder().resolve("deploy")).resolve("test-caller.jar"));
             home.run("start", "--wait", "60").expect(0);
-            tellers.add(command ->
+            callers.add(command ->
                     account(home.run("shell", "test:account " + command).output()));
         }
-        awaitMore(tellers);
+        awaitMore(callers);
         Matcher first = FIRST.matcher(
                 homes.get(2).run("shell", "service list --json").expect(0).output());
         assertTrue(first.find());
@@ -80,14 +80,14 @@ class ReplicatedServiceTest extends ContainerFixture {
                 .findFirst()
                 .orElseThrow();
         primary.signal("KILL");
-        List<Teller> left = new ArrayList<>(tellers);
+        List<Caller> left = new ArrayList<>(callers);
         left.remove(homes.indexOf(primary));
         awaitMore(left);
         primary.run("start", "--wait", "60").expect(0);
-        awaitMore(tellers);
+        awaitMore(callers);
         homes.get(2).run("shell", "service list").expect(0).says("hot-standby").says("active");
         homes.get(2).run("shell", "service remove none --force").says("there is no service 'none'");
-        assertNothingLost(tellers, () -> evidence(tellers));
+        assertNothingLost(callers, () -> diagnostics(callers));
     }
 
     @Test
@@ -199,35 +199,35 @@ class ReplicatedServiceTest extends ContainerFixture {
 
     /** What {@link Jars#serviceLoad} does in these containers. */
     static LoadBundles loads(List<EmbeddedContainer> containers) {
-        return new LoadBundles(containers, "teller", "acknowledged");
+        return new LoadBundles(containers, "caller", "acknowledged");
     }
 
-    static List<Teller> tellers(LoadBundles loads) {
+    static List<Caller> callers(LoadBundles loads) {
         return loads.containers().stream()
-                .map(container -> (Teller) command -> loads.ask(container, command))
+                .map(container -> (Caller) command -> loads.ask(container, command))
                 .toList();
     }
 
-    private void awaitMore(List<Teller> tellers) throws Exception {
-        for (Teller teller : tellers) {
+    private void awaitMore(List<Caller> callers) throws Exception {
+        for (Caller caller : callers) {
             long[] before = {-1};
             Await.until(
                     "more calls",
                     () -> {
-                        long now = Long.parseLong(teller.account("report").getOrDefault("acknowledged", "0"));
+                        long now = Long.parseLong(caller.account("report").getOrDefault("acknowledged", "0"));
                         // A bundle that was updated starts counting again.
                         before[0] = before[0] < 0 || now < before[0] ? now : before[0];
                         return now > before[0] + MORE;
                     },
-                    () -> evidence(tellers));
+                    () -> diagnostics(callers));
         }
     }
 
-    private String evidence(List<Teller> tellers) {
+    private String diagnostics(List<Caller> callers) {
         StringBuilder all = new StringBuilder();
-        for (Teller teller : tellers) {
+        for (Caller caller : callers) {
             try {
-                all.append(teller.account("report")).append(System.lineSeparator());
+                all.append(caller.account("report")).append(System.lineSeparator());
             } catch (Exception e) {
                 all.append(e);
             }
@@ -237,16 +237,16 @@ class ReplicatedServiceTest extends ContainerFixture {
         return all.toString();
     }
 
-    static void assertNothingLost(List<Teller> tellers, Callable<String> evidence) throws Exception {
-        for (Teller teller : tellers) {
-            teller.account("stop");
+    static void assertNothingLost(List<Caller> callers, Callable<String> diagnostics) throws Exception {
+        for (Caller caller : callers) {
+            caller.account("stop");
         }
-        for (Teller teller : tellers) {
-            Await.until("all answers", () -> teller.account("stop").get("open").equals("0"), evidence);
+        for (Caller caller : callers) {
+            Await.until("all answers", () -> caller.account("stop").get("open").equals("0"), diagnostics);
         }
         Map<String, String> first = new HashMap<>();
-        for (Teller teller : tellers) {
-            Map<String, String> account = teller.account("notes");
+        for (Caller caller : callers) {
+            Map<String, String> account = caller.account("notes");
             System.out.println("services: " + account);
             for (String algorithm : List.of("active", "hot-standby")) {
                 assertTrue(Long.parseLong(account.get(algorithm + ".notes")) > MORE, account.toString());

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RestrictedHomeTest {
 
     private static final int NOBODY = 65_534;
-    private static final int SOMEBODY = 65_533;
+    private static final int OTHER_USER = 65_533;
 
     @TempDir
     private Path folder;
@@ -96,14 +96,14 @@ class RestrictedHomeTest {
         runJob("confidential");
         for (String words : List.of("job show j", "job output j")) {
             String command = "dist/bin/consort " + words + " --at 127.0.0.1:" + port;
-            as(user(SOMEBODY), command).expect(1).says("can contain secrets");
+            as(user(OTHER_USER), command).expect(1).says("can contain secrets");
             as(user(NOBODY), command).expect(0).says("confidential");
         }
-        as(user(SOMEBODY), "dist/bin/consort job list --at 127.0.0.1:" + port)
+        as(user(OTHER_USER), "dist/bin/consort job list --at 127.0.0.1:" + port)
                 .expect(1)
                 .says("can contain secrets");
         for (String own : List.of("log", "data")) {
-            as(user(SOMEBODY), "ls größe/" + own).says("Permission denied");
+            as(user(OTHER_USER), "ls größe/" + own).says("Permission denied");
         }
     }
 

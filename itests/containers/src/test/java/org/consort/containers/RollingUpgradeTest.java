@@ -18,9 +18,9 @@ class RollingUpgradeTest {
 
     @Test
     void a_protocol_and_a_model_of_another_minor_wire_version_are_brought_in_node_by_node() throws Exception {
-        Path ring = Jars.speaking("consort-ring", "org/consort/ring/RingFactory.class", "1.1", folder);
-        Path control =
-                Jars.speaking("consort-control", "org/consort/control/machine/ControlFactory.class", "1.1", folder);
+        Path ring = Jars.withWireVersion("consort-ring", "org/consort/ring/RingFactory.class", "1.1", folder);
+        Path control = Jars.withWireVersion(
+                "consort-control", "org/consort/control/machine/ControlFactory.class", "1.1", folder);
         try (ContainerGroup group = new ContainerGroup(folder, "a", "b", "c")) {
             String view = group.ask(0, "report").get("view.number");
             for (int i = 0; i < group.size(); i++) {
@@ -46,9 +46,9 @@ class RollingUpgradeTest {
 
     @Test
     void a_protocol_of_another_major_wire_version_is_refused_with_both_named_until_it_is_gone() throws Exception {
-        Path strange = Jars.speaking("consort-ring", "org/consort/ring/RingFactory.class", "2.0", folder);
+        Path incompatible = Jars.withWireVersion("consort-ring", "org/consort/ring/RingFactory.class", "2.0", folder);
         try (ContainerGroup group = new ContainerGroup(folder, "a", "b", "c")) {
-            group.update(2, "consort-ring", strange);
+            group.update(2, "consort-ring", incompatible);
             Await.until(
                     "a refusal by the group",
                     () -> group.ask(2, "report")

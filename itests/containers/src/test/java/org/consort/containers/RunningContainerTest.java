@@ -79,7 +79,7 @@ class RunningContainerTest {
     }
 
     @Test
-    void random_bytes_on_the_port_disturb_nobody() throws Exception {
+    void random_bytes_on_the_port_are_harmless() throws Exception {
         byte[] noise = new byte[1 << 16];
         new Random(42).nextBytes(noise);
 

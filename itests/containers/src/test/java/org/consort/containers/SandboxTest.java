@@ -34,7 +34,7 @@ class SandboxTest {
     }
 
     @Test
-    void a_group_stands_serves_who_asks_from_outside_and_is_gone_when_told() throws Exception {
+    void a_sandbox_starts_serves_clients_and_stops() throws Exception {
         sandbox("--wait", "120", "--members", "2")
                 .expect(0)
                 .says("a group of 2 formed")

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Many jobs, submitted at all members and run by all, while members are killed at random and started again. Each job records in a file that it was
- * begun; a container in this JVM, which is not killed and runs no jobs, watches what is recorded of them.
+ * started; a container in this JVM, which is not killed and runs no jobs, watches what is recorded of them.
  */
 @Tag("full")
 class SchedulerCrashTest extends ContainerFixture {
@@ -35,7 +35,7 @@ class SchedulerCrashTest extends ContainerFixture {
     private static final long SEED = Long.getLong("consort.seed", System.nanoTime());
     private static final Pattern ID = Pattern.compile("\"id\":\"(job\\d+)\"");
 
-    /** Of those that may be begun again; all others are begun once at most. */
+    /** Of those that may be started again; all others are started once at most. */
     private static final int MANY_ATTEMPTS = 50;
 
     /** So many begin within any timeout. */
@@ -74,7 +74,7 @@ class SchedulerCrashTest extends ContainerFixture {
             witness.awaitService("org.consort.database.Database", "(consort.group=test)");
             // The services are registered before the witness has joined, and the first jobs begin sooner than it joins.
             witness.awaitMembers(homes.size());
-            witness.askBundle("notary", "watch");
+            witness.askBundle("scheduler", "watch");
 
             for (int client = 0; client < 3; client++) {
                 clients.add(submitAll(client));
@@ -122,9 +122,9 @@ class SchedulerCrashTest extends ContainerFixture {
         }
         try {
             Path script = Files.writeString(folder.resolve(at.name() + ids.hashCode()), lines);
-            String said = at.script(script);
+            String output = at.script(script);
             TreeSet<String> acknowledged = new TreeSet<>();
-            Matcher id = ID.matcher(said);
+            Matcher id = ID.matcher(output);
             while (id.find()) {
                 acknowledged.add(id.group(1));
             }
@@ -134,22 +134,25 @@ class SchedulerCrashTest extends ContainerFixture {
         }
     }
 
-    /** Each time after some more jobs have begun, one of the members that run jobs at that moment. */
+    /** Each time after some more jobs have started, one of the members that run jobs at that moment. */
     private void killSome(EmbeddedContainer witness) throws Exception {
         for (int kill = 1; kill <= KILLS; kill++) {
-            int begun = JOBS * kill / (KILLS + 1) - random.nextInt(JOBS / (KILLS + 1));
-            for (int more = 0; more < begun; more += STEP) {
+            int started = JOBS * kill / (KILLS + 1) - random.nextInt(JOBS / (KILLS + 1));
+            for (int more = 0; more < started; more += STEP) {
                 int some = more;
-                Await.until("more than " + some + " jobs have begun", () -> begun().size() > some, witness::log);
+                Await.until(
+                        "more than " + some + " jobs have started",
+                        () -> started().size() > some,
+                        witness::log);
             }
-            Collection<String> jobs = witness.askBundle("notary", "jobs").values();
+            Collection<String> jobs = witness.askBundle("scheduler", "jobs").values();
             List<TestHome> busy = homes.stream()
                     .filter(home -> jobs.stream()
                             .anyMatch(job -> job.startsWith("RUNNING") && job.endsWith(" at " + home.name())))
                     .toList();
             TestHome victim = busy.isEmpty() ? homes.get(random.nextInt(3)) : busy.get(random.nextInt(busy.size()));
             victim.kill();
-            System.out.println("killed " + victim.name() + " after " + begun().size() + " jobs");
+            System.out.println("killed " + victim.name() + " after " + started().size() + " jobs");
             victim.run("start", "--wait", "60").expect(0);
         }
     }
@@ -157,26 +160,26 @@ class SchedulerCrashTest extends ContainerFixture {
     private void awaitEnded(EmbeddedContainer witness, int count) throws Exception {
         Await.until(
                 count + " jobs have ended",
-                () -> Integer.parseInt(witness.askBundle("notary", "report").get("ended")) >= count,
-                () -> witness.askBundle("notary", "jobs") + witness.log());
+                () -> Integer.parseInt(witness.askBundle("scheduler", "report").get("ended")) >= count,
+                () -> witness.askBundle("scheduler", "jobs") + witness.log());
     }
 
     private void check(EmbeddedContainer witness) throws Exception {
-        Map<String, String> report = witness.askBundle("notary", "report");
-        Map<String, String> jobs = witness.askBundle("notary", "jobs");
-        Map<String, Integer> begun = new TreeMap<>();
-        begun().forEach(id -> begun.merge(id, 1, Integer::sum));
+        Map<String, String> report = witness.askBundle("scheduler", "report");
+        Map<String, String> jobs = witness.askBundle("scheduler", "jobs");
+        Map<String, Integer> started = new TreeMap<>();
+        started().forEach(id -> started.merge(id, 1, Integer::sum));
         long lost =
                 jobs.values().stream().filter(state -> state.startsWith("LOST")).count();
-        int again = begun().size() - begun.size();
-        System.out.println(report + ", begun again " + again + ", lost " + lost);
+        int again = started().size() - started.size();
+        System.out.println(report + ", started again " + again + ", lost " + lost);
 
         assertEquals("{}", report.get("doubled"), "each ended once");
         assertEquals("0", report.get("compacted"), "the witness has missed nothing");
         assertEquals(JOBS, jobs.size());
         for (int number = 0; number < JOBS; number++) {
             String id = "job" + number;
-            int times = begun.getOrDefault(id, 0);
+            int times = started.getOrDefault(id, 0);
             String state = jobs.get(id);
             if (isRestartable(number)) {
                 assertTrue(state.startsWith("SUCCEEDED ") && times >= 1, id + " may run again: " + state);
@@ -184,7 +187,7 @@ class SchedulerCrashTest extends ContainerFixture {
                 assertEquals(1, times, id + " ran once");
             } else {
                 assertTrue(state.startsWith("LOST 1 "), id + " may run once: " + state);
-                assertTrue(times <= 1, id + " was begun " + times + " times");
+                assertTrue(times <= 1, id + " was started " + times + " times");
             }
         }
         assertTrue(lost <= 4L * KILLS, "only what ran at a member that was killed is lost: " + lost);
@@ -199,7 +202,7 @@ class SchedulerCrashTest extends ContainerFixture {
         return folder.resolve("runs");
     }
 
-    private List<String> begun() throws IOException {
+    private List<String> started() throws IOException {
         return Files.exists(runs()) ? Files.readAllLines(runs(), StandardCharsets.UTF_8) : List.of();
     }
 }

@@ -31,11 +31,11 @@ class SecurityTest {
 
     @Test
     void a_group_under_load_goes_from_level_to_level_and_from_secret_to_secret() throws Exception {
-        ContainerGroup.Furnishing furnishing = home -> {
+        ContainerGroup.HomeSetup setup = home -> {
             secrets(home, ONE, TWO);
             home.configure("org.consort.transport.aeron-main", "bind = 127.0.0.1", "port = 0");
         };
-        try (ContainerGroup group = new ContainerGroup(folder, furnishing, "a", "b", "c")) {
+        try (ContainerGroup group = new ContainerGroup(folder, setup, "a", "b", "c")) {
             for (int i = 0; i < group.size(); i++) {
                 group.get(i).awaitService("org.consort.spi.transport.Transport", "(consort.transport=aeron)");
             }
@@ -67,11 +67,11 @@ class SecurityTest {
     @Test
     void a_secret_that_is_put_into_the_files_later_can_be_changed_to_and_one_that_a_member_lacks_is_refused()
             throws Exception {
-        ContainerGroup.Furnishing furnishing = home -> {
+        ContainerGroup.HomeSetup setup = home -> {
             secrets(home, ONE);
             home.addToGroup("security = encrypted");
         };
-        try (ContainerGroup group = new ContainerGroup(folder, furnishing, "a", "b", "c")) {
+        try (ContainerGroup group = new ContainerGroup(folder, setup, "a", "b", "c")) {
             for (int i = 0; i < 2; i++) {
                 Files.writeString(group.home(i).folder().resolve("secrets"), ONE + "\n" + TWO);
             }
@@ -89,23 +89,24 @@ class SecurityTest {
     }
 
     @Test
-    void who_does_not_know_the_secret_stays_outside_and_is_told_why_it_may_be() throws Exception {
-        ContainerGroup.Furnishing furnishing = home -> {
+    void a_node_without_the_secret_is_rejected_and_reports_the_likely_cause() throws Exception {
+        ContainerGroup.HomeSetup setup = home -> {
             secrets(home, ONE);
             home.addToGroup("security = encrypted");
         };
         Path here = Files.createDirectories(folder.resolve("fleet"));
-        try (ContainerGroup group = new ContainerGroup(here, furnishing, "a", "b")) {
-            TestHome stranger = TestHome.make(folder.resolve("stranger"), "x").get(0);
-            stranger.configure(
+        try (ContainerGroup group = new ContainerGroup(here, setup, "a", "b")) {
+            TestHome unauthorized =
+                    TestHome.make(folder.resolve("unauthorized"), "x").get(0);
+            unauthorized.configure(
                     "org.consort.group-" + TestHome.GROUP,
                     "name = " + TestHome.GROUP,
-                    "seeds = " + group.home(0).address() + ", " + stranger.address());
-            try (EmbeddedContainer outside = new EmbeddedContainer(stranger)) {
+                    "seeds = " + group.home(0).address() + ", " + unauthorized.address());
+            try (EmbeddedContainer outside = new EmbeddedContainer(unauthorized)) {
                 Await.until(
                         "an explanation",
                         () -> outside.why().contains("at another security level"),
-                        () -> "it says: " + outside.log());
+                        () -> "its log: " + outside.log());
             }
             group.awaitEqual();
         }

@@ -178,7 +178,7 @@ class SlowClientsTest {
     }
 
     @Test
-    void a_client_that_closes_its_output_is_not_told_that_it_has_the_lock() throws Exception {
+    void a_client_that_closes_its_output_is_not_granted_the_lock() throws Exception {
         read("PUT", "/tables/half", "");
         String lock = LOCK.replace("\"t\"", "\"half\"");
         JsonNode held = read("POST", "/locks", lock);
@@ -197,7 +197,7 @@ class SlowClientsTest {
     }
 
     @Test
-    void a_reader_that_comes_from_another_history_is_told_so_and_gets_the_new_messages() throws Exception {
+    void a_reader_that_comes_from_another_history_is_notified_and_gets_the_new_messages() throws Exception {
         readUntil(send("GET", "/events", 0, ""), "begin");
         String seen = "1:" + read("POST", "/messages", "first").at("/receipt/index");
         String line = read("GET", "/view", "").get("line").asText();

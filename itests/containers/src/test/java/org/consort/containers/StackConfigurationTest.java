@@ -31,8 +31,8 @@ class StackConfigurationTest extends ContainerFixture {
     }
 
     private static int members(TestHome home) throws IOException, InterruptedException {
-        String said = home.run("shell", "group members --json").output();
-        return said.split("\"name\"", -1).length - 1;
+        String output = home.run("shell", "group members --json").output();
+        return output.split("\"name\"", -1).length - 1;
     }
 
     private static String file(TestHome home) throws IOException {
@@ -46,8 +46,8 @@ class StackConfigurationTest extends ContainerFixture {
         home.configure(GROUP, lines.toArray(String[]::new));
     }
 
-    private static void awaitSaid(TestHome home, String what) throws Exception {
-        Await.until(home.name() + "'s file says " + what, () -> file(home).contains(what), home::log);
+    private static void awaitInFile(TestHome home, String what) throws Exception {
+        Await.until(home.name() + "'s file contains " + what, () -> file(home).contains(what), home::log);
     }
 
     private static void awaitStack(TestHome home, String what) throws Exception {
@@ -62,18 +62,18 @@ class StackConfigurationTest extends ContainerFixture {
         TestHome a = homes.get(0);
         TestHome b = homes.get(1);
         configure(a, "protocol = quorum");
-        awaitSaid(b, "protocol = quorum");
+        awaitInFile(b, "protocol = quorum");
         awaitStack(a, "quorum over tcp");
-        awaitSaid(a, "# Written by a person.");
+        awaitInFile(a, "# Written by a person.");
 
         configure(b, "protocol = ring", "transport = tcp", "ring.windw.bytes = 9");
         Await.until("the refusal", () -> b.log().contains("closest match: 'window.bytes'"), b::log);
-        awaitSaid(b, "protocol = quorum");
+        awaitInFile(b, "protocol = quorum");
         assertFalse(file(a).contains("windw"), file(a));
 
         b.run("shell", "stack set ring window.bytes=90000").expect(0);
-        awaitSaid(a, "ring.window.bytes = 90000");
-        awaitSaid(b, "ring.window.bytes = 90000");
+        awaitInFile(a, "ring.window.bytes = 90000");
+        awaitInFile(b, "ring.window.bytes = 90000");
         for (TestHome home : homes) {
             assertFalse(home.log().contains("is joined again"), home.log());
             assertFalse(home.log().contains("leaves"), home.log());
@@ -91,9 +91,9 @@ class StackConfigurationTest extends ContainerFixture {
             Await.until("the port", () -> home.log().split("listening port", -1).length == 3, home::log);
         }
         configure(b, "transport = fast");
-        awaitSaid(a, "transport = fast");
+        awaitInFile(a, "transport = fast");
         awaitStack(a, "ring over fast");
-        awaitSaid(a, "tcp@" + a.address());
+        awaitInFile(a, "tcp@" + a.address());
         assertTrue(a.log().contains("transport=fast previous=tcp"), a.log());
 
         b.run("stop").expect(0);
@@ -101,7 +101,7 @@ class StackConfigurationTest extends ContainerFixture {
         b.run("start").expect(0);
         Await.until("both in one view again", () -> members(a) == 2, b::log);
         awaitStack(b, "ring over fast");
-        awaitSaid(b, "transport = fast");
+        awaitInFile(b, "transport = fast");
         assertTrue(b.log().contains("its configuration said \"ring over tcp\""), b.log());
     }
 }

@@ -25,9 +25,9 @@ final class TemplateBuild {
     /** The names in the template, and the new ones: everything that its README says to change. */
     private static final Map<String, String> NAMES = Map.of(
             "com.example.sequencer",
-            "org.stranger.order",
+            "org.acme.order",
             "<groupId>com.example</groupId>",
-            "<groupId>org.stranger</groupId>",
+            "<groupId>org.acme</groupId>",
             "<artifactId>sequencer</artifactId>",
             "<artifactId>order</artifactId>");
 
@@ -141,7 +141,7 @@ final class TemplateBuild {
 
     private void copy(Path template, Path file) {
         try {
-            String place = template.relativize(file).toString().replace("com/example/sequencer", "org/stranger/order");
+            String place = template.relativize(file).toString().replace("com/example/sequencer", "org/acme/order");
             String text = Files.readString(file);
             for (Map.Entry<String, String> name : NAMES.entrySet()) {
                 text = text.replace(name.getKey(), name.getValue());

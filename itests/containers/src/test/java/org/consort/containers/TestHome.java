@@ -86,7 +86,7 @@ record TestHome(Path folder, String name, String address) {
     }
 
     /** From its next start, it listens on this transport, at the same address, and on no other. */
-    void meetBy(String transport) throws IOException {
+    void useTransport(String transport) throws IOException {
         Files.delete(folder.resolve("etc/org.consort.transport.tcp-main.cfg"));
         configure("org.consort.transport." + transport + "-main", "bind = 127.0.0.1", "port = " + port());
         addToGroup("transport = " + transport);
@@ -114,7 +114,7 @@ record TestHome(Path folder, String name, String address) {
         return ConsortScript.program(verb, "--home", folder, words).run();
     }
 
-    /** Has the shell read a file, line by line, and gives what it said. */
+    /** Runs the lines of a file in the shell, and returns the output. */
     String script(Path lines) throws IOException, InterruptedException {
         return ConsortScript.program("shell", "--home", folder)
                 .input(lines)

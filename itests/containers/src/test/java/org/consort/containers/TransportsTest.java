@@ -26,8 +26,8 @@ class TransportsTest {
 
     @Test
     void every_model_keeps_working_while_the_group_moves_through_all_protocols_and_transports() throws Exception {
-        ContainerGroup.Furnishing furnishing = home -> {
-            home.meetBy("aeron");
+        ContainerGroup.HomeSetup setup = home -> {
+            home.useTransport("aeron");
             home.configure("org.consort.transport.tcp-main", "bind = 127.0.0.1", "port = 0");
             home.addToGroup("protocol = quorum");
         };
@@ -36,7 +36,7 @@ class TransportsTest {
                 Jars.memoryLoad(folder),
                 Jars.equilibriumLoad(folder),
                 Jars.serviceLoad(folder));
-        try (ContainerGroup group = new ContainerGroup(folder, furnishing, "a", "b", "c")) {
+        try (ContainerGroup group = new ContainerGroup(folder, setup, "a", "b", "c")) {
             for (EmbeddedContainer container : group.containers()) {
                 container.awaitService("org.consort.spi.transport.Transport", "(consort.transport=tcp)");
                 for (Path jar : jars) {
@@ -63,18 +63,18 @@ class TransportsTest {
             MemoryServiceTest.assertNothingLost(sums);
             EquilibriumServiceTest.assertAgreed(numbers);
             ReplicatedServiceTest.assertNothingLost(
-                    ReplicatedServiceTest.tellers(calls), () -> group.get(0).log());
+                    ReplicatedServiceTest.callers(calls), () -> group.get(0).log());
         }
     }
 
     @Test
-    void a_group_with_a_member_that_lacks_aeron_stays_where_it_is_and_says_why() throws Exception {
-        ContainerGroup.Furnishing furnishing = home -> {
+    void a_group_with_a_member_that_lacks_aeron_stays_where_it_is_and_reports_why() throws Exception {
+        ContainerGroup.HomeSetup setup = home -> {
             if (!home.name().equals("c")) {
                 addAeron(home);
             }
         };
-        try (ContainerGroup group = new ContainerGroup(folder, furnishing, "a", "b", "c")) {
+        try (ContainerGroup group = new ContainerGroup(folder, setup, "a", "b", "c")) {
             Map<String, String> report = group.ask(0, "stack ring aeron");
             assertTrue(report.get("outcome").startsWith("NotExecuted[reason=REFUSED"), report.toString());
             assertTrue(report.get("outcome").contains("c"), report.get("outcome"));

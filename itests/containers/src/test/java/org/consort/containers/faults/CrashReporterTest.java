@@ -31,7 +31,7 @@ class CrashReporterTest {
     }
 
     @Test
-    void the_last_member_blocks_and_says_why_if_the_crash_reporter_cannot_run() throws Exception {
+    void the_last_member_blocks_and_reports_why_if_the_crash_reporter_cannot_run() throws Exception {
         String noFolder =
                 "-Djava.io.tmpdir=" + Files.createFile(data.resolve("file")).resolve("folder");
         try (MultiHostGroup group =

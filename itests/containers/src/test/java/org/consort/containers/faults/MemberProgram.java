@@ -50,7 +50,7 @@ final class MemberProgram {
 
     private final List<Closeable> files = new ArrayList<>();
 
-    private Thread eater;
+    private Thread fileOpener;
     private volatile boolean usesDescriptors;
 
     /** Held during a write. */
@@ -159,14 +159,14 @@ final class MemberProgram {
 
     private String useAllDescriptors() {
         usesDescriptors = true;
-        eater = new Thread(this::useDescriptors, "eater");
-        eater.start();
+        fileOpener = new Thread(this::useDescriptors, "fileOpener");
+        fileOpener.start();
         return "done";
     }
 
     private String freeDescriptors() throws Exception {
         usesDescriptors = false;
-        eater.join();
+        fileOpener.join();
         for (Closeable file : files) {
             file.close();
         }

@@ -36,7 +36,7 @@ class NetworkFaultsTest {
     @TempDir
     private static Path data;
 
-    /** Long enough for suspicions. TCP sends again 3 s after the cut, so the members hear each other soon after it ends. */
+    /** Long enough for suspicions. TCP sends again 3 s after the cut, so the members reach each other soon after it ends. */
     private static final Duration CUT = Duration.ofMillis(2900);
 
     private static Optional<MultiHostGroup> shared = Optional.empty();
@@ -197,7 +197,7 @@ class NetworkFaultsTest {
         group.awaitOneGroup();
     }
 
-    /** Two of the members hear each other, and one of them can't pass on to the other what the third writes. */
+    /** Two of the members reach each other, and one of them can't pass on to the other what the third writes. */
     @Test
     void a_path_that_drops_only_large_packets_stops_nobody_else() throws Exception {
         MultiHostGroup group = groupOf(3);

@@ -5,7 +5,7 @@ import java.util.List;
 /** A user's service. */
 public interface CashRegister {
 
-    /** Adds a note; says at which place. */
+    /** Adds a note, and returns its position. */
     int add(String note);
 
     /** Some notes: what a result may be is bounded. */

@@ -50,8 +50,8 @@ public final class DatabaseLoad implements BundleActivator, Function<String, Map
     @Override
     public void start(BundleContext bundles) {
         context = bundles;
-        bundles.registerService(Function.class, this, new Hashtable<>(Map.of("test", "clerk")));
-        thread = new Thread(this::run, "test-clerk");
+        bundles.registerService(Function.class, this, new Hashtable<>(Map.of("test", "database")));
+        thread = new Thread(this::run, "test-database");
         thread.setDaemon(true);
         thread.start();
     }
@@ -78,7 +78,7 @@ public final class DatabaseLoad implements BundleActivator, Function<String, Map
         try {
             var unused = Outcome.of(to.putIfRevision(TABLE, Key.of(row), 0, row.getBytes(StandardCharsets.UTF_8)))
                     .thenAccept(reply -> {
-                        told(to, row, reply);
+                        onReply(to, row, reply);
                         window.release();
                     });
         } catch (RuntimeException e) {
@@ -87,7 +87,7 @@ public final class DatabaseLoad implements BundleActivator, Function<String, Map
         }
     }
 
-    private void told(Database to, String row, Outcome<Long> reply) {
+    private void onReply(Database to, String row, Outcome<Long> reply) {
         if (reply instanceof Outcome.Done<Long> done) {
             acknowledged.put(row, done.value());
         } else if (reply.isRejected(DatabaseError.NO_SUCH_TABLE)) {
@@ -129,7 +129,7 @@ public final class DatabaseLoad implements BundleActivator, Function<String, Map
         all.put("open", String.valueOf(WINDOW - window.availablePermits()));
         all.put("acknowledged", String.valueOf(acknowledged.size()));
         all.put("others", others.toString());
-        all.put("heard", String.valueOf(listener.heard.get()));
+        all.put("observed", String.valueOf(listener.observed.get()));
         all.put("compacted", String.valueOf(listener.compacted.get()));
         all.put("disordered", String.valueOf(listener.disordered.get()));
         if (command.equals("rows") && database != null) {
@@ -154,16 +154,16 @@ public final class DatabaseLoad implements BundleActivator, Function<String, Map
         }
     }
 
-    /** Counts what it hears, and what comes in the wrong order or twice. */
+    /** Counts the events, and what comes in the wrong order or twice. */
     private static final class RecordingListener implements WatchListener {
-        private final AtomicLong heard = new AtomicLong();
+        private final AtomicLong observed = new AtomicLong();
         private final AtomicLong compacted = new AtomicLong();
         private final AtomicLong disordered = new AtomicLong();
         private long last;
 
         @Override
         public void changed(long revision, List<RowEvent> events) {
-            heard.addAndGet(events.size());
+            observed.addAndGet(events.size());
             if (revision <= last) {
                 disordered.incrementAndGet();
             }

@@ -29,11 +29,11 @@ public final class EquilibriumLoad implements BundleActivator, Function<String, 
     private static final long PAUSE_NANOS = 1_000_000;
 
     private final AtomicLong proposed = new AtomicLong();
-    private final AtomicLong heard = new AtomicLong();
+    private final AtomicLong observed = new AtomicLong();
     private final AtomicLong waits = new AtomicLong();
     private volatile boolean runs = true;
     private volatile boolean proposes = true;
-    private volatile boolean rests;
+    private volatile boolean idle;
     private volatile String answer = "";
     private volatile Agreement<Map<String, Long>> levels;
     private BundleContext context;
@@ -44,8 +44,8 @@ public final class EquilibriumLoad implements BundleActivator, Function<String, 
     public void start(BundleContext bundles) {
         context = bundles;
         own = Path.of(bundles.getProperty("consort.home")).getFileName().toString();
-        bundles.registerService(Function.class, this, new Hashtable<>(Map.of("test", "gauge")));
-        thread = new Thread(this::run, "test-gauge");
+        bundles.registerService(Function.class, this, new Hashtable<>(Map.of("test", "equilibrium")));
+        thread = new Thread(this::run, "test-equilibrium");
         thread.setDaemon(true);
         thread.start();
     }
@@ -59,10 +59,10 @@ public final class EquilibriumLoad implements BundleActivator, Function<String, 
     private void run() {
         while (runs) {
             LockSupport.parkNanos(PAUSE_NANOS);
-            boolean goesOn = proposes;
-            rests = !goesOn;
+            boolean active = proposes;
+            idle = !active;
             try {
-                if (goesOn && find()) {
+                if (active && find()) {
                     levels.propose(Map.of(own, proposed.get() + 1));
                     proposed.incrementAndGet();
                 }
@@ -86,7 +86,7 @@ public final class EquilibriumLoad implements BundleActivator, Function<String, 
                 }
                 Agreement<Map<String, Long>> all =
                         context.getService(found.iterator().next()).agreement("levels", new MaxMap());
-                all.onSettled(0, standing -> heard.incrementAndGet());
+                all.onSettled(0, standing -> observed.incrementAndGet());
                 levels = all;
             } catch (InvalidSyntaxException e) {
                 throw new IllegalStateException(e);
@@ -102,17 +102,17 @@ public final class EquilibriumLoad implements BundleActivator, Function<String, 
         Map<String, String> all = new TreeMap<>();
         all.put("own", own);
         all.put("proposed", String.valueOf(proposed.get()));
-        all.put("heard", String.valueOf(heard.get()));
+        all.put("observed", String.valueOf(observed.get()));
         all.put("waits", String.valueOf(waits.get()));
-        all.put("rests", String.valueOf(rests));
+        all.put("idle", String.valueOf(idle));
         if (levels != null) {
-            look(command, all);
+            addStatus(command, all);
         }
         all.put("answer", answer);
         return all;
     }
 
-    private void look(String command, Map<String, String> all) {
+    private void addStatus(String command, Map<String, String> all) {
         try {
             answer = command.equals("freeze")
                     ? Outcome.of(levels.freeze()).join().toString()

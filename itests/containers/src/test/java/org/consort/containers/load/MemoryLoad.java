@@ -30,7 +30,7 @@ import org.osgi.framework.ServiceReference;
  */
 public final class MemoryLoad implements BundleActivator, Function<String, Map<String, String>> {
 
-    private static final String REGION = "tally";
+    private static final String REGION = "memory";
     private static final long SIZE = 1 << 20;
     private static final long FAR = 500_000;
     private static final String FILTER = "(consort.group=test)";
@@ -43,7 +43,7 @@ public final class MemoryLoad implements BundleActivator, Function<String, Map<S
     private final RecordingListener listener = new RecordingListener();
     private volatile boolean runs = true;
     private volatile boolean submits = true;
-    private volatile boolean rests;
+    private volatile boolean idle;
     private volatile Memory memory;
     private BundleContext context;
     private Thread thread;
@@ -51,8 +51,8 @@ public final class MemoryLoad implements BundleActivator, Function<String, Map<S
     @Override
     public void start(BundleContext bundles) {
         context = bundles;
-        bundles.registerService(Function.class, this, new Hashtable<>(Map.of("test", "tally")));
-        thread = new Thread(this::run, "test-tally");
+        bundles.registerService(Function.class, this, new Hashtable<>(Map.of("test", "memory")));
+        thread = new Thread(this::run, "test-memory");
         thread.setDaemon(true);
         thread.start();
     }
@@ -68,7 +68,7 @@ public final class MemoryLoad implements BundleActivator, Function<String, Map<S
         Region region = null;
         for (long number = 0; runs; ) {
             Memory to = find();
-            rests = !submits;
+            idle = !submits;
             if (to == null || !submits) {
                 LockSupport.parkNanos(PAUSE_NANOS);
                 continue;
@@ -78,7 +78,7 @@ public final class MemoryLoad implements BundleActivator, Function<String, Map<S
                 region = session.region(REGION);
             }
             number += write(region, number + 1) ? 1 : 0;
-            look(region);
+            checkPair(region);
         }
     }
 
@@ -120,7 +120,7 @@ public final class MemoryLoad implements BundleActivator, Function<String, Map<S
     }
 
     /** The pair is written by all, each with one entry: both parts are one member's, always. */
-    private void look(Region region) {
+    private void checkPair(Region region) {
         try {
             long first = region.getLong(FAR);
             long second = region.getLong(64);
@@ -158,12 +158,12 @@ public final class MemoryLoad implements BundleActivator, Function<String, Map<S
     public Map<String, String> apply(String command) {
         submits = submits && !command.equals("stop");
         Map<String, String> all = new TreeMap<>();
-        all.put("rests", String.valueOf(rests));
+        all.put("idle", String.valueOf(idle));
         all.put("added", String.valueOf(added.get()));
         all.put("kept", String.valueOf(kept.get()));
         all.put("torn", String.valueOf(torn.get()));
         all.put("others", others.toString());
-        all.put("heard", String.valueOf(listener.heard.get()));
+        all.put("observed", String.valueOf(listener.observed.get()));
         all.put("missed", String.valueOf(listener.missed.get()));
         all.put("disordered", String.valueOf(listener.disordered.get()));
         all.put("sum", String.valueOf(sum()));
@@ -178,9 +178,9 @@ public final class MemoryLoad implements BundleActivator, Function<String, Map<S
         }
     }
 
-    /** Counts what it hears: each value is one more than that before. */
+    /** Counts the events: each value is one more than that before. */
     private static final class RecordingListener implements RegionListener {
-        private final AtomicLong heard = new AtomicLong();
+        private final AtomicLong observed = new AtomicLong();
         private final AtomicLong missed = new AtomicLong();
         private final AtomicLong disordered = new AtomicLong();
         private long last;
@@ -190,7 +190,7 @@ public final class MemoryLoad implements BundleActivator, Function<String, Map<S
             long value = changes.get(0).bytes().getLong(0);
             disordered.addAndGet(last > 0 && value != last + 1 ? 1 : 0);
             last = value;
-            heard.set(value);
+            observed.set(value);
         }
 
         @Override

@@ -35,7 +35,7 @@ public final class SchedulerLoad implements BundleActivator, WatchListener, Func
     @Override
     public void start(BundleContext bundles) throws InterruptedException {
         context = bundles;
-        bundles.registerService(Function.class, this, new Hashtable<>(Map.of("test", "notary")));
+        bundles.registerService(Function.class, this, new Hashtable<>(Map.of("test", "scheduler")));
     }
 
     @Override

@@ -29,7 +29,7 @@ public final class ServiceLoad implements BundleActivator, Function<String, Map<
 
     private static final List<String> ALGORITHMS = List.of("active", "hot-standby");
     private static final int PAGE = 4_000;
-    private static final long BREATH_NANOS = 200_000;
+    private static final long CALL_INTERVAL_NANOS = 200_000;
     private static final long PAUSE_NANOS = 1_000_000;
 
     private final Map<String, Integer> acknowledged = new ConcurrentHashMap<>();
@@ -49,12 +49,12 @@ public final class ServiceLoad implements BundleActivator, Function<String, Map<
             provide(bundles);
         }
         for (String algorithm : ALGORITHMS) {
-            Thread thread = new Thread(() -> run(algorithm, home.hashCode() + "/" + System.nanoTime()), "test-teller");
+            Thread thread = new Thread(() -> run(algorithm, home.hashCode() + "/" + System.nanoTime()), "test-caller");
             thread.setDaemon(true);
             threads.add(thread);
             thread.start();
         }
-        bundles.registerService(Function.class, this, new Hashtable<>(Map.of("test", "teller")));
+        bundles.registerService(Function.class, this, new Hashtable<>(Map.of("test", "caller")));
         bundles.registerService(
                 ServiceLoad.class,
                 this,
@@ -104,7 +104,7 @@ public final class ServiceLoad implements BundleActivator, Function<String, Map<
                 count(e.toString());
             }
             open.decrementAndGet();
-            LockSupport.parkNanos(BREATH_NANOS);
+            LockSupport.parkNanos(CALL_INTERVAL_NANOS);
         }
     }
 

@@ -19,7 +19,7 @@ import org.osgi.framework.BundleContext;
  */
 public class Plugin implements BundleActivator {
 
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private Path home;
     private String name;
@@ -32,7 +32,7 @@ public class Plugin implements BundleActivator {
         Files.writeString(
                 home.resolveSibling("starts"), name + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         while (must("BLOCK") || must("IGNORE_INTERRUPTS")) {
-            LockSupport.parkNanos(LOOK_NANOS);
+            LockSupport.parkNanos(POLL_NANOS);
             if (Thread.interrupted() && !must("IGNORE_INTERRUPTS")) {
                 throw new InterruptedException();
             }
