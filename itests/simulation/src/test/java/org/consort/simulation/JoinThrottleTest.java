@@ -1,14 +1,17 @@
 package org.consort.simulation;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.consort.Group;
 import org.consort.View;
 import org.consort.quorum.QuorumFactory;
@@ -21,6 +24,7 @@ import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 import org.consort.testkit.check.Event;
+import org.consort.testkit.sim.Application;
 import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.RandomSchedules;
@@ -28,8 +32,10 @@ import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.Trace;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node joins over a link that is slower than the group's writes. */
@@ -41,8 +47,8 @@ class JoinThrottleTest {
         new Schedule.Timed(0, new Fault.Throttle("d", 200_000, 60_000)), new Schedule.Timed(100, new Fault.Join("d"))
     };
 
-    /** A model whose state has 100 kB. Without it, the joiner would be admitted before it can fall behind. */
-    private record Padding() implements ModelFactory, Model, StateMachine {
+    /** A model whose state has this size. Without it, the joiner would be admitted before it can fall behind. */
+    private record Padding(int bytes) implements ModelFactory, Model, StateMachine {
         @Override
         public String name() {
             return "padding";
@@ -78,7 +84,7 @@ class JoinThrottleTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> out.write(new byte[100_000]);
+            return out -> out.write(new byte[bytes]);
         }
 
         @Override
@@ -111,6 +117,55 @@ class JoinThrottleTest {
         }
     }
 
+    /** The state takes a second on the joiner's link. The last two loads are faster than that link. */
+    @ParameterizedTest
+    @CsvSource({
+        "ring, 8, 50000, 1500",
+        "quorum, 20, 50000, 1500",
+        "ring, 100, 50000, 1500",
+        "ring, 8, 2000, 5000",
+        "quorum, 8, 2000, 5000"
+    })
+    @Tag("full")
+    void the_state_is_sent_once_and_writes_do_not_pause(String protocol, int megabits, int gapMicros, long millis) {
+        int bytesPerSecond = megabits * 125_000;
+        ClusterSim.Plan plan = new ClusterSim.Plan(
+                List.of(protocol.equals("ring") ? new RingFactory() : new QuorumFactory()),
+                List.of(new Padding(bytesPerSecond)),
+                Map.of("suspicion.timeout.ms", "2000"),
+                Optional.of(left -> false));
+        Schedule schedule = Schedule.quiet(1, 3)
+                .load(new Schedule.Load(millis, gapMicros, 2_000, 1))
+                .faults(
+                        new Schedule.Timed(0, new Fault.Throttle("d", bytesPerSecond, 60_000)),
+                        new Schedule.Timed(100, new Fault.Join("d")));
+        List<Long> writeNanos = new ArrayList<>();
+        SimResult result = ClusterSim.runOnce(plan, schedule, Trace.none(), new Application() {
+            @Override
+            public void started(Process process) {}
+
+            @Override
+            public void answered(Answer answer) {
+                if (answer.node().equals("b") && answer.outcome().isDone()) {
+                    writeNanos.add(answer.nowNanos());
+                }
+            }
+        });
+        result.orThrow("JoinThrottleTest");
+
+        assertTrue(isAdmittedUnderLoad(result));
+        assertEquals(
+                1,
+                result.history().all(Event.Adopted.class).stream()
+                        .filter(event -> event.at().name().equals("d"))
+                        .count());
+        long pauseNanos = IntStream.range(1, writeNanos.size())
+                .mapToLong(i -> writeNanos.get(i) - writeNanos.get(i - 1))
+                .max()
+                .orElseThrow();
+        assertTrue(pauseNanos <= 250_000_000, pauseNanos + " ns");
+    }
+
     private static Schedule schedule(long seed) {
         return Schedule.quiet(seed, 3)
                 .load(new Schedule.Load(5_000, 10_000, 2_000, 1))
@@ -121,12 +176,16 @@ class JoinThrottleTest {
     private static boolean isAdmittedUnderLoad(String protocol, Schedule schedule, String lowestRate) {
         ClusterSim.Plan plan = new ClusterSim.Plan(
                 List.of(protocol.equals("ring") ? new RingFactory() : new QuorumFactory()),
-                List.of(new Padding()),
+                List.of(new Padding(100_000)),
                 Map.of("transfer.throttle.min.bytes", lowestRate),
                 Optional.of(left -> false),
                 false);
         SimResult result = ClusterSim.runOnce(plan, schedule, Trace.none(), process -> {});
         result.orThrow("JoinThrottleTest, seed " + schedule.seed());
+        return isAdmittedUnderLoad(result);
+    }
+
+    private static boolean isAdmittedUnderLoad(SimResult result) {
         List<Event> events = result.history().events();
         List<Event.Submitted> load = result.history().all(Event.Submitted.class);
         return events.subList(0, events.indexOf(load.get(load.size() - 1))).stream()

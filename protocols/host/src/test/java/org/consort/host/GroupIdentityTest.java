@@ -55,6 +55,24 @@ class GroupIdentityTest {
     }
 
     @Test
+    void a_founder_without_seeds_joins_the_remaining_member_after_a_restart() {
+        TestCluster cluster = new TestCluster();
+        cluster.network.keepsFiles = true;
+        cluster.startAll("a");
+        cluster.settings = cluster.settings.seeds("at-a");
+        cluster.start("b");
+        cluster.awaitTogether("a", "b");
+        cluster.submit("b", "money");
+        leave(cluster, "a");
+
+        cluster.settings = cluster.settings.seeds(new String[0]);
+        cluster.start("a");
+        cluster.awaitTogether("a", "b");
+
+        assertEquals(List.of("money"), cluster.history("a").entries);
+    }
+
+    @Test
     void a_first_seed_that_left_in_good_order_joins_the_members_that_went_on() {
         TestCluster cluster = new TestCluster("a");
         cluster.network.keepsFiles = true;

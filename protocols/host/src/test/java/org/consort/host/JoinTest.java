@@ -267,6 +267,35 @@ class JoinTest {
         assertTrue(c.stateDetail().contains("restoring"), c.stateDetail());
     }
 
+    @Test
+    void a_transfer_resumes_after_its_connections_are_reset() {
+        TestCluster cluster = new TestCluster("a");
+        cluster.settings = cluster.settings.with("transfer.window.bytes", "524288");
+        cluster.startAll("a");
+        for (int i = 0; i < 3_000; i++) {
+            cluster.history("a").add(i + "x".repeat(900));
+        }
+        cluster.network.run(1_000);
+        cluster.network.latencyNanos = 100 * TestNetwork.MILLI;
+        Group b = cluster.start("b");
+        cluster.network.await("half of the state", () -> statistic(b, "transfer.received.bytes") > 1_300_000);
+
+        cluster.network.cutBoth("at-a", "at-b");
+        cluster.network.run(300);
+        assertTrue(statistic(b, "transfer.received.bytes") < 2_700_000, "the transfer has ended already");
+        cluster.network.heal();
+        cluster.awaitTogether("a", "b");
+        cluster.network.run(1_000);
+
+        assertEquals(cluster.history("a").entries, cluster.history("b").entries);
+        assertEquals(1, statistic(cluster.group("a"), "transfers.sent"));
+        assertTrue(statistic(cluster.group("a"), "transfer.sent.bytes") < 2_800_000 + 524_288);
+    }
+
+    private static long statistic(Group group, String name) {
+        return Long.parseLong(group.statistics().getOrDefault(name, "0"));
+    }
+
     /** Starts a joiner, whose restore begins before the snapshot has arrived, and does not continue. */
     private static Group startStreaming(TestCluster cluster, String name) {
         cluster.settings = cluster.settings.with("transfer.window.bytes", "524288");

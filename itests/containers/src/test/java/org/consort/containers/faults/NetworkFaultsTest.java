@@ -259,7 +259,7 @@ class NetworkFaultsTest {
         group.network.removeRateLimit(3);
         group.member(1).ask("delete large rows");
         assertTrue(
-                sent < 2L * MemberProgram.LARGE_ROWS * MemberProgram.LARGE_ROW_BYTES,
+                sent < 1.1 * MemberProgram.LARGE_ROWS * MemberProgram.LARGE_ROW_BYTES,
                 "sent to the joiner: " + sent + " bytes");
     }
 
