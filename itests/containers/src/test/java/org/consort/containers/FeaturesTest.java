@@ -296,7 +296,7 @@ class FeaturesTest {
                 "Import-Package", "org.osgi.framework,org.consort,org.consort.service",
                 "Only-Calls", "true");
         Path jar = folder.resolve("clients-1.jar");
-        Jars.bundle(jar, headers, Jars.LOAD, "ServiceLoad", "CashRegister", "CashRegisterObject");
+        Jars.bundle(jar, headers, Jars.LOAD, "ServiceLoad", "Load", "CashRegister", "CashRegisterObject");
         return next("callers").bundle("org.example:clients:1");
     }
 }

@@ -37,22 +37,22 @@ final class Jars {
 
     /** The bundle that puts load on its container's group. */
     static Path messageLoad(Path folder) throws IOException {
-        return user(folder, "test-load", "org.consort,org.consort.control", "MessageLoad", "LogLines");
+        return user(folder, "test-load", "org.consort,org.consort.control", "MessageLoad", "Load", "LogLines");
     }
 
     /** The bundle that writes to its container's database. */
     static Path databaseLoad(Path folder) throws IOException {
-        return user(folder, "test-database", "org.consort,org.consort.database", "DatabaseLoad");
+        return user(folder, "test-database", "org.consort,org.consort.database", "DatabaseLoad", "Load");
     }
 
     /** The bundle that writes to its container's shared memory. */
     static Path memoryLoad(Path folder) throws IOException {
-        return user(folder, "test-memory", "org.consort,org.consort.memory", "MemoryLoad");
+        return user(folder, "test-memory", "org.consort,org.consort.memory", "MemoryLoad", "Load");
     }
 
     /** The bundle that proposes to its container's agreements. */
     static Path equilibriumLoad(Path folder) throws IOException {
-        return user(folder, "test-equilibrium", "org.consort,org.consort.equilibrium", "EquilibriumLoad");
+        return user(folder, "test-equilibrium", "org.consort,org.consort.equilibrium", "EquilibriumLoad", "Load");
     }
 
     /** The bundle that releases nothing when it stops. */
@@ -67,6 +67,7 @@ final class Jars {
                 "test-caller",
                 "org.consort,org.consort.service",
                 "ServiceLoad",
+                "Load",
                 "CashRegister",
                 "CashRegisterObject");
     }

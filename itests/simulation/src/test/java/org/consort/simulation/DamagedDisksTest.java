@@ -18,7 +18,6 @@ import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.ProtocolStack;
 import org.consort.View;
@@ -38,7 +37,6 @@ import org.consort.testkit.sim.Trace;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -60,12 +58,7 @@ class DamagedDisksTest {
         QUARANTINED
     }
 
-    static Stream<Seeds.Chunk> chunks() {
-        return Seeds.chunks(100);
-    }
-
-    @ParameterizedTest
-    @MethodSource("chunks")
+    @FixedSeeds(100)
     void what_an_intact_disk_holds_is_served_or_set_aside(Seeds.Chunk seeds) {
         seeds.forEach(DamagedDisksTest::run);
     }

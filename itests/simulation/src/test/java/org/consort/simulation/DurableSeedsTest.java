@@ -3,7 +3,6 @@ package org.consort.simulation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.consort.ProtocolStack;
 import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
@@ -14,22 +13,12 @@ import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Groups with logs on disk: all processes are killed, disks are full, slow, fail and flip bits; nothing acknowledged is lost. */
 class DurableSeedsTest {
 
-    static Stream<Seeds.Chunk> chunks() {
-        return Seeds.chunks(500);
-    }
-
-    static Stream<Seeds.Chunk> moving() {
-        return Seeds.chunks(300);
-    }
-
-    @ParameterizedTest
-    @MethodSource("chunks")
+    @FixedSeeds(500)
     void groups_outlive_all_their_processes(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.DURABLE::pass);
     }
@@ -44,8 +33,7 @@ class DurableSeedsTest {
         QuorumRuns.DURABLE.pass(seed);
     }
 
-    @ParameterizedTest
-    @MethodSource("moving")
+    @FixedSeeds(300)
     void logs_go_on_over_another_transport(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.DURABLE_TRANSPORTS::pass);
     }

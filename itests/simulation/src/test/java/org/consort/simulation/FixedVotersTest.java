@@ -17,7 +17,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.consort.Force;
 import org.consort.Group;
 import org.consort.Group.Condition.Kind;
@@ -325,13 +324,8 @@ class FixedVotersTest {
                 .run();
     }
 
-    static Stream<Seeds.Chunk> chunks() {
-        return Seeds.chunks(50);
-    }
-
     /** Voters die and return in quick succession. Whichever majority runs in the end has to serve. */
-    @ParameterizedTest
-    @MethodSource("chunks")
+    @FixedSeeds(50)
     void any_majority_serves(Seeds.Chunk seeds) {
         seeds.forEach(FixedVotersTest::churn);
     }

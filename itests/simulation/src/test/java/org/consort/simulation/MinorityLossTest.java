@@ -14,24 +14,17 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class MinorityLossTest {
 
-    static Stream<Seeds.Chunk> chunks() {
-        return Seeds.chunks(200);
-    }
-
-    @ParameterizedTest
-    @MethodSource("chunks")
+    @FixedSeeds(200)
     void a_group_on_the_ring_continues(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.MINORITY_LOSS::pass);
     }
 
-    @ParameterizedTest
-    @MethodSource("chunks")
+    @FixedSeeds(200)
     void a_group_on_the_quorum_protocol_continues(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.MINORITY_LOSS::pass);
     }
 
-    @ParameterizedTest
-    @MethodSource("chunks")
+    @FixedSeeds(200)
     void a_group_with_logs_on_disk_continues(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.DURABLE_MINORITY_LOSS::pass);
     }

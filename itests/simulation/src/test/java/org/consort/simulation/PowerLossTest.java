@@ -1,11 +1,9 @@
 package org.consort.simulation;
 
-import java.util.stream.Stream;
 import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -14,24 +12,17 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class PowerLossTest {
 
-    static Stream<Seeds.Chunk> chunks() {
-        return Seeds.chunks(200);
-    }
-
-    @ParameterizedTest
-    @MethodSource("chunks")
+    @FixedSeeds(200)
     void the_group_on_the_ring_is_not_founded_again(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.POWER_LOSS::pass);
     }
 
-    @ParameterizedTest
-    @MethodSource("chunks")
+    @FixedSeeds(200)
     void the_group_on_the_quorum_protocol_is_not_founded_again(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.POWER_LOSS::pass);
     }
 
-    @ParameterizedTest
-    @MethodSource("chunks")
+    @FixedSeeds(200)
     void a_group_with_logs_on_disk_is_not_founded_again(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.DURABLE_SEEDS::pass);
     }

@@ -1,36 +1,22 @@
 package org.consort.simulation;
 
-import java.util.stream.Stream;
 import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 class QuorumSeedsTest {
 
-    static Stream<Seeds.Chunk> bare() {
-        return Seeds.chunks(2_000);
-    }
-
-    static Stream<Seeds.Chunk> world() {
-        return Seeds.chunks(100);
-    }
-
-    @ParameterizedTest
-    @MethodSource("bare")
+    @FixedSeeds(2_000)
     void bare_machines_pass_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.BARE::pass);
     }
 
-    @ParameterizedTest
-    @MethodSource("world")
+    @FixedSeeds(100)
     void whole_nodes_pass_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.WORLD::pass);
     }
 
-    @ParameterizedTest
-    @MethodSource("world")
+    @FixedSeeds(100)
     void groups_go_from_ring_to_quorum_and_back(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.PROTOCOLS::pass);
     }
@@ -97,8 +83,7 @@ class QuorumSeedsTest {
         QuorumRuns.BARE.pass(1840871753951350L);
     }
 
-    @ParameterizedTest
-    @MethodSource("world")
+    @FixedSeeds(100)
     void groups_move_from_one_transport_to_another_and_back(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.TRANSPORTS::pass);
     }

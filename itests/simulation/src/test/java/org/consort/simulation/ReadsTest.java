@@ -7,7 +7,6 @@ import java.lang.reflect.Proxy;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.quorum.QuorumFactory;
@@ -30,42 +29,28 @@ import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.Trace;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Linearizable reads through both protocols, and what is caught of protocols that answer wrongly. */
 class ReadsTest {
 
     private static final int MAX_SEEDS = 300;
 
-    static Stream<Seeds.Chunk> bare() {
-        return Seeds.chunks(300);
-    }
-
-    static Stream<Seeds.Chunk> whole() {
-        return Seeds.chunks(100);
-    }
-
-    @ParameterizedTest
-    @MethodSource("bare")
+    @FixedSeeds(300)
     void bare_rings_pass_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.READS::pass);
     }
 
-    @ParameterizedTest
-    @MethodSource("bare")
+    @FixedSeeds(300)
     void bare_quorums_pass_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.READS::pass);
     }
 
-    @ParameterizedTest
-    @MethodSource("whole")
+    @FixedSeeds(100)
     void whole_nodes_on_rings_pass_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.READERS::pass);
     }
 
-    @ParameterizedTest
-    @MethodSource("whole")
+    @FixedSeeds(100)
     void whole_nodes_that_change_their_protocol_pass_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.READERS::pass);
     }

@@ -1,43 +1,19 @@
 package org.consort.simulation;
 
-import java.util.stream.Stream;
 import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RingSeedsTest {
 
-    static Stream<Seeds.Chunk> bare() {
-        return Seeds.chunks(1_900);
-    }
-
-    static Stream<Seeds.Chunk> world() {
-        return Seeds.chunks(300);
-    }
-
-    static Stream<Seeds.Chunk> bypass() {
-        return Seeds.chunks(200);
-    }
-
-    static Stream<Seeds.Chunk> large() {
-        return Seeds.chunks(100);
-    }
-
-    static Stream<Seeds.Chunk> consistency() {
-        return Seeds.chunks(100);
-    }
-
-    @ParameterizedTest
-    @MethodSource("bare")
+    @FixedSeeds(1_900)
     void bare_rings_pass_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.BARE::pass);
     }
 
-    @ParameterizedTest
-    @MethodSource("world")
+    @FixedSeeds(300)
     void whole_nodes_pass_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.WORLD::pass);
     }
@@ -90,14 +66,12 @@ class RingSeedsTest {
         RingRuns.BARE.pass(seed);
     }
 
-    @ParameterizedTest
-    @MethodSource("large")
+    @FixedSeeds(100)
     void bare_rings_with_large_blocks_pass_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.LARGE::pass);
     }
 
-    @ParameterizedTest
-    @MethodSource("consistency")
+    @FixedSeeds(100)
     void whole_nodes_that_compare_their_states_pass_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.CONSISTENCY::pass);
     }
@@ -108,8 +82,7 @@ class RingSeedsTest {
         RingRuns.CONSISTENCY.pass(962);
     }
 
-    @ParameterizedTest
-    @MethodSource("bypass")
+    @FixedSeeds(200)
     void rings_that_bypass_members_pass_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.BYPASS::pass);
     }

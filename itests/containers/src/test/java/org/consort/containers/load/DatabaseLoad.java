@@ -1,8 +1,6 @@
 package org.consort.containers.load;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Collection;
-import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -10,7 +8,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import org.consort.Outcome;
 import org.consort.database.Database;
 import org.consort.database.DatabaseError;
@@ -21,45 +18,29 @@ import org.consort.database.Row;
 import org.consort.database.RowEvent;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
-import org.osgi.framework.BundleActivator;
-import org.osgi.framework.BundleContext;
-import org.osgi.framework.InvalidSyntaxException;
-import org.osgi.framework.ServiceReference;
 
 /**
  * A user's bundle: takes the database of the group {@code test} from the registry, as {@code @Reference(target = "(consort.group=test)")} does,
- * writes a row each time another is written, watches the table, and counts what happened. Its interface for tests uses types of the JDK alone.
+ * writes a row each time another is written, watches the table, and counts what happened.
  */
-public final class DatabaseLoad implements BundleActivator, Function<String, Map<String, String>> {
+public final class DatabaseLoad extends Load {
 
     private static final String TABLE = "rows";
-    private static final String FILTER = "(consort.group=test)";
     private static final int WINDOW = 8;
     private static final long PAUSE_NANOS = 2_000_000;
 
     private final Semaphore window = new Semaphore(WINDOW);
     private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
-    private final Map<String, AtomicLong> others = new ConcurrentHashMap<>();
     private final RecordingListener listener = new RecordingListener();
-    private volatile boolean runs = true;
-    private volatile boolean submits = true;
     private volatile Database database;
-    private BundleContext context;
-    private Thread thread;
 
-    @Override
-    public void start(BundleContext bundles) {
-        context = bundles;
-        bundles.registerService(Function.class, this, new Hashtable<>(Map.of("test", "database")));
-        thread = new Thread(this::run, "test-database");
-        thread.setDaemon(true);
-        thread.start();
+    public DatabaseLoad() {
+        super("database");
     }
 
     @Override
-    public void stop(BundleContext bundles) throws InterruptedException {
-        runs = false;
-        thread.join();
+    List<Runnable> tasks() {
+        return List.of(this::run);
     }
 
     private void run() {
@@ -100,35 +81,26 @@ public final class DatabaseLoad implements BundleActivator, Function<String, Map
         }
     }
 
-    private void count(String what) {
-        others.computeIfAbsent(what, w -> new AtomicLong()).incrementAndGet();
-    }
-
     /** Looks the service up once, and keeps it. */
     private Database find() {
         if (database == null) {
             try {
-                Collection<ServiceReference<Database>> found = context.getServiceReferences(Database.class, FILTER);
-                if (!found.isEmpty()) {
-                    Database there = context.getService(found.iterator().next());
+                Database there = service(Database.class, "");
+                if (there != null) {
                     there.watch(Watch.from(1, TABLE, KeyRange.all()), listener);
                     database = there;
                 }
-            } catch (InvalidSyntaxException | RuntimeException e) {
+            } catch (RuntimeException e) {
                 count(e.toString());
             }
         }
         return database;
     }
 
-    /** {@code stop} ends the load; every command is answered with all that is known. */
     @Override
-    public Map<String, String> apply(String command) {
-        submits = submits && !command.equals("stop");
-        Map<String, String> all = new TreeMap<>();
+    void report(String command, Map<String, String> all) {
         all.put("open", String.valueOf(WINDOW - window.availablePermits()));
         all.put("acknowledged", String.valueOf(acknowledged.size()));
-        all.put("others", others.toString());
         all.put("observed", String.valueOf(listener.observed.get()));
         all.put("compacted", String.valueOf(listener.compacted.get()));
         all.put("disordered", String.valueOf(listener.disordered.get()));
@@ -145,7 +117,6 @@ public final class DatabaseLoad implements BundleActivator, Function<String, Map
                                     .count()
                             + "");
         }
-        return all;
     }
 
     private List<Row> rows() {

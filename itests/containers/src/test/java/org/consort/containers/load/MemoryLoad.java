@@ -1,14 +1,9 @@
 package org.consort.containers.load;
 
-import java.util.Collection;
-import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import org.consort.ConsortException;
 import org.consort.Outcome;
 import org.consort.memory.Memory;
@@ -18,49 +13,32 @@ import org.consort.memory.Region;
 import org.consort.memory.RegionListener;
 import org.consort.memory.RegionWatch;
 import org.consort.memory.Session;
-import org.osgi.framework.BundleActivator;
-import org.osgi.framework.BundleContext;
-import org.osgi.framework.InvalidSyntaxException;
-import org.osgi.framework.ServiceReference;
 
 /**
  * A user's bundle: takes the shared memory of the group {@code test} from the registry, as {@code @Reference(target = "(consort.group=test)")} does,
  * adds to a number that all share, writes pairs that belong together with one session from its start to its end, watches, and counts what happened.
- * Its interface for tests uses types of the JDK alone.
  */
-public final class MemoryLoad implements BundleActivator, Function<String, Map<String, String>> {
+public final class MemoryLoad extends Load {
 
     private static final String REGION = "memory";
     private static final long SIZE = 1 << 20;
     private static final long FAR = 500_000;
-    private static final String FILTER = "(consort.group=test)";
     private static final long PAUSE_NANOS = 1_000_000;
 
     private final AtomicLong added = new AtomicLong();
     private final AtomicLong kept = new AtomicLong();
     private final AtomicLong torn = new AtomicLong();
-    private final Map<String, AtomicLong> others = new ConcurrentHashMap<>();
     private final RecordingListener listener = new RecordingListener();
-    private volatile boolean runs = true;
-    private volatile boolean submits = true;
     private volatile boolean idle;
     private volatile Memory memory;
-    private BundleContext context;
-    private Thread thread;
 
-    @Override
-    public void start(BundleContext bundles) {
-        context = bundles;
-        bundles.registerService(Function.class, this, new Hashtable<>(Map.of("test", "memory")));
-        thread = new Thread(this::run, "test-memory");
-        thread.setDaemon(true);
-        thread.start();
+    public MemoryLoad() {
+        super("memory");
     }
 
     @Override
-    public void stop(BundleContext bundles) throws InterruptedException {
-        runs = false;
-        thread.join();
+    List<Runnable> tasks() {
+        return List.of(this::run);
     }
 
     private void run() {
@@ -132,42 +110,32 @@ public final class MemoryLoad implements BundleActivator, Function<String, Map<S
         }
     }
 
-    private void count(String what) {
-        others.computeIfAbsent(what, w -> new AtomicLong()).incrementAndGet();
-    }
-
     /** Looks the service up once, and keeps it. */
     private Memory find() {
         if (memory == null) {
             try {
-                Collection<ServiceReference<Memory>> found = context.getServiceReferences(Memory.class, FILTER);
-                if (!found.isEmpty()) {
-                    Memory there = context.getService(found.iterator().next());
+                Memory there = service(Memory.class, "");
+                if (there != null) {
                     there.watch(RegionWatch.of(REGION, 0, 8), listener);
                     memory = there;
                 }
-            } catch (InvalidSyntaxException | RuntimeException e) {
+            } catch (RuntimeException e) {
                 count(e.toString());
             }
         }
         return memory;
     }
 
-    /** {@code stop} ends the load; every command is answered with all that is known. */
     @Override
-    public Map<String, String> apply(String command) {
-        submits = submits && !command.equals("stop");
-        Map<String, String> all = new TreeMap<>();
+    void report(String command, Map<String, String> all) {
         all.put("idle", String.valueOf(idle));
         all.put("added", String.valueOf(added.get()));
         all.put("kept", String.valueOf(kept.get()));
         all.put("torn", String.valueOf(torn.get()));
-        all.put("others", others.toString());
         all.put("observed", String.valueOf(listener.observed.get()));
         all.put("missed", String.valueOf(listener.missed.get()));
         all.put("disordered", String.valueOf(listener.disordered.get()));
         all.put("sum", String.valueOf(sum()));
-        return all;
     }
 
     private long sum() {

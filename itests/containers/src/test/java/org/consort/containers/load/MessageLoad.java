@@ -2,35 +2,27 @@ package org.consort.containers.load;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.control.Change;
 import org.consort.control.Control;
 import org.consort.control.Decision;
-import org.osgi.framework.BundleActivator;
-import org.osgi.framework.BundleContext;
-import org.osgi.framework.InvalidSyntaxException;
-import org.osgi.framework.ServiceReference;
 
 /**
  * A user's bundle: submits lines to the group as fast as a few at a time allow, and records the outcome of each. It holds the group and the model's
- * API for as long as the group is the same. Its interface for tests uses types of the JDK alone.
+ * API for as long as the group is the same.
  */
-public final class MessageLoad implements BundleActivator, Function<String, Map<String, String>> {
+public final class MessageLoad extends Load {
 
     private static final int WINDOW = 16;
     private static final long PAUSE_NANOS = 1_000_000;
@@ -38,30 +30,19 @@ public final class MessageLoad implements BundleActivator, Function<String, Map<
     private final Semaphore window = new Semaphore(WINDOW);
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
     private final Set<String> unknown = ConcurrentHashMap.newKeySet();
-    private final Map<String, AtomicInteger> rejected = new ConcurrentHashMap<>();
     private final AtomicLong numbers = new AtomicLong();
-    private volatile boolean submits = true;
-    private volatile boolean runs = true;
     private volatile GroupHandle handle;
-    private BundleContext context;
-    private Thread thread;
 
     /** A group, and what is used of it. */
     private record GroupHandle(Group group, Control control, LogLines lines) {}
 
-    @Override
-    public void start(BundleContext bundles) {
-        context = bundles;
-        bundles.registerService(Function.class, this, new java.util.Hashtable<>(Map.of("test", "load")));
-        thread = new Thread(this::run, "test-load");
-        thread.setDaemon(true);
-        thread.start();
+    public MessageLoad() {
+        super("load");
     }
 
     @Override
-    public void stop(BundleContext bundles) throws InterruptedException {
-        runs = false;
-        thread.join();
+    List<Runnable> tasks() {
+        return List.of(this::run);
     }
 
     private void run() {
@@ -102,12 +83,8 @@ public final class MessageLoad implements BundleActivator, Function<String, Map<
         }
     }
 
-    private void count(String what) {
-        rejected.computeIfAbsent(what, w -> new AtomicInteger()).incrementAndGet();
-    }
-
     private GroupHandle currentHandle() {
-        Group group = find();
+        Group group = service(Group.class, "");
         GroupHandle now = handle;
         if (group == null || now != null && now.group() == group) {
             return now;
@@ -128,29 +105,15 @@ public final class MessageLoad implements BundleActivator, Function<String, Map<
         }
     }
 
-    private Group find() {
-        try {
-            Collection<ServiceReference<Group>> found = context.getServiceReferences(Group.class, null);
-            return found.isEmpty() ? null : context.getService(found.iterator().next());
-        } catch (InvalidSyntaxException | IllegalStateException e) {
-            return null;
-        }
-    }
-
-    /**
-     * {@code stop} and {@code go} for the load, {@code stack PROTOCOL TRANSPORT [LEVEL]} for another stack; every
-     * command is answered with all that is known.
-     */
+    /** {@code stack PROTOCOL TRANSPORT [LEVEL]} changes the stack. */
     @Override
-    public Map<String, String> apply(String command) {
-        submits = command.equals("stop") ? false : command.equals("go") || submits;
-        Map<String, String> all = new TreeMap<>();
+    void report(String command, Map<String, String> all) {
         GroupHandle now = handle;
         all.put("open", String.valueOf(WINDOW - window.availablePermits()));
         all.put("acknowledged", String.valueOf(acknowledged.size()));
         all.put("unknown", String.valueOf(unknown.size()));
-        all.put("rejected", rejected.toString());
-        all.put("busy", String.valueOf(rejected.getOrDefault("busy", new AtomicInteger())));
+        all.put("rejected", others.toString());
+        all.put("busy", String.valueOf(others.getOrDefault("busy", 0L)));
         if (now != null && command.startsWith("stack ")) {
             String[] words = command.split(" ");
             ProtocolStack wanted = new ProtocolStack(words[1], words[2], Map.of());
@@ -174,6 +137,5 @@ public final class MessageLoad implements BundleActivator, Function<String, Map<
             all.put("epoch", String.valueOf(now.group().epoch()));
             all.putAll(now.group().statistics());
         }
-        return all;
     }
 }

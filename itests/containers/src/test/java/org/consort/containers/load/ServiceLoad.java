@@ -1,31 +1,25 @@
 package org.consort.containers.load;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import org.consort.NotExecutedException;
 import org.consort.OutcomeUnknownException;
-import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceException;
-import org.osgi.framework.ServiceReference;
 
 /**
  * A user's bundle: has two services replicated by their properties, one by each algorithm, takes their proxies from the registry as
  * {@code @Reference(target = "(service.imported=true)")} does, calls them all the time, and counts the results. In a home of the name {@code home2}
  * or with the header {@code Only-Calls}, it only calls. Its interface for tests uses types of the JDK, and is a command of the shell, too.
  */
-public final class ServiceLoad implements BundleActivator, Function<String, Map<String, String>> {
+public final class ServiceLoad extends Load {
 
     private static final List<String> ALGORITHMS = List.of("active", "hot-standby");
     private static final int PAGE = 4_000;
@@ -34,27 +28,19 @@ public final class ServiceLoad implements BundleActivator, Function<String, Map<
 
     private final Map<String, Integer> acknowledged = new ConcurrentHashMap<>();
     private final Set<String> notExecuted = ConcurrentHashMap.newKeySet();
-    private final Map<String, AtomicLong> others = new ConcurrentHashMap<>();
-    private final List<Thread> threads = new ArrayList<>();
-    private volatile boolean runs = true;
-    private volatile boolean calls = true;
     private final AtomicLong open = new AtomicLong();
-    private BundleContext context;
+
+    public ServiceLoad() {
+        super("caller");
+    }
 
     @Override
     public void start(BundleContext bundles) {
-        context = bundles;
         String home = bundles.getProperty("consort.home");
         if (!home.endsWith("home2") && bundles.getBundle().getHeaders().get("Only-Calls") == null) {
             provide(bundles);
         }
-        for (String algorithm : ALGORITHMS) {
-            Thread thread = new Thread(() -> run(algorithm, home.hashCode() + "/" + System.nanoTime()), "test-caller");
-            thread.setDaemon(true);
-            threads.add(thread);
-            thread.start();
-        }
-        bundles.registerService(Function.class, this, new Hashtable<>(Map.of("test", "caller")));
+        super.start(bundles);
         bundles.registerService(
                 ServiceLoad.class,
                 this,
@@ -74,17 +60,17 @@ public final class ServiceLoad implements BundleActivator, Function<String, Map<
     }
 
     @Override
-    public void stop(BundleContext bundles) throws InterruptedException {
-        runs = false;
-        for (Thread thread : threads) {
-            thread.join();
-        }
+    List<Runnable> tasks() {
+        String name = context.getProperty("consort.home").hashCode() + "/" + System.nanoTime();
+        return ALGORITHMS.stream()
+                .<Runnable>map(algorithm -> () -> run(algorithm, name))
+                .toList();
     }
 
     private void run(String algorithm, String name) {
         for (long number = 0; runs; number++) {
             CashRegister register = find(algorithm);
-            if (register == null || !calls) {
+            if (register == null || !submits) {
                 LockSupport.parkNanos(PAUSE_NANOS);
                 continue;
             }
@@ -108,20 +94,8 @@ public final class ServiceLoad implements BundleActivator, Function<String, Map<
         }
     }
 
-    private void count(String what) {
-        others.computeIfAbsent(what, w -> new AtomicLong()).incrementAndGet();
-    }
-
     private CashRegister find(String algorithm) {
-        try {
-            Collection<ServiceReference<CashRegister>> found = context.getServiceReferences(
-                    CashRegister.class,
-                    "(&(service.imported=true)(consort.group=test)(consort.service=" + algorithm + "))");
-            return found.isEmpty() ? null : context.getService(found.iterator().next());
-        } catch (InvalidSyntaxException | IllegalStateException e) {
-            count(e.toString());
-            return null;
-        }
+        return service(CashRegister.class, "(service.imported=true)(consort.service=" + algorithm + ")");
     }
 
     /** The command of the shell. */
@@ -129,20 +103,15 @@ public final class ServiceLoad implements BundleActivator, Function<String, Map<
         return apply(command).toString();
     }
 
-    /** {@code stop} ends the calls; every command is answered with all that is known. */
     @Override
-    public Map<String, String> apply(String command) {
-        calls = calls && !command.equals("stop");
-        Map<String, String> all = new TreeMap<>();
+    void report(String command, Map<String, String> all) {
         all.put("open", open.toString());
         all.put("acknowledged", String.valueOf(acknowledged.size()));
-        all.put("others", others.toString());
         if (command.equals("notes")) {
             for (String algorithm : ALGORITHMS) {
                 compare(algorithm, all);
             }
         }
-        return all;
     }
 
     private void compare(String algorithm, Map<String, String> to) {
