@@ -4,15 +4,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.consort.links.LoopThreads;
 import org.consort.spi.ThreadRole;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The event loops that the groups are distributed over. Each starts when it gets its first group. Thread-safe. */
 final class EventLoops {
-
-    private static final Logger LOG = LoggerFactory.getLogger(EventLoops.class);
-    private static final long END_MILLIS = 5000;
 
     private final TransportContext context;
     private final String name;
@@ -78,22 +74,6 @@ final class EventLoops {
 
     /** Stops all threads and waits for them. Only then may the driver close: a thread that still polls would read memory that is no longer mapped. */
     void close() {
-        boolean interrupted = false;
-        for (Thread thread : stopAll()) {
-            try {
-                thread.join(END_MILLIS);
-                if (thread.isAlive()) {
-                    LOG.error(
-                            "CONSORT-T201 {} did not stop within {} ms: a handler of one of its groups is blocked",
-                            thread.getName(),
-                            END_MILLIS);
-                }
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        LoopThreads.join(stopAll());
     }
 }

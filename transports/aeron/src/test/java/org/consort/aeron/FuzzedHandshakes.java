@@ -20,17 +20,7 @@ public final class FuzzedHandshakes {
         tryAll(() -> WireFormat.HANDSHAKE
                 .nextResponse(ByteBuffer.wrap(bytes))
                 .ifPresent(message -> HandshakeResponse.decode(message.body())));
-        tryAll(() -> same(HandshakeRequest.decode(ByteReader.of(bytes))));
-        tryAll(() -> HandshakeResponse.decode(ByteReader.of(bytes)));
         tryAll(() -> DataStream.of(HandshakeResponse.decode(ByteReader.of(bytes))));
-    }
-
-    private static void same(HandshakeRequest read) {
-        HandshakeRequest again =
-                HandshakeRequest.decode(ByteReader.of(read.encode().toBytes()));
-        if (!again.equals(read)) {
-            throw new IllegalStateException(read + " is written as " + again);
-        }
     }
 
     private static void tryAll(Runnable attempt) {

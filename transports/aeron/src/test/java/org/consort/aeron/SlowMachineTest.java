@@ -19,6 +19,7 @@ import org.consort.links.handshake.HandshakeFraming;
 import org.consort.links.handshake.HandshakeResponse;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelRequest;
+import org.consort.testkit.transport.Await;
 import org.consort.testkit.transport.RecordingHandler;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -106,7 +107,7 @@ class SlowMachineTest {
             public void burstEnd() {
                 if (holds.get()) {
                     held.countDown();
-                    await(released);
+                    Await.latch(released);
                 }
             }
         };
@@ -118,7 +119,7 @@ class SlowMachineTest {
             try (Socket asked = there.accept()) {
                 asked.getInputStream().readNBytes(HandshakeFraming.HEADER_BYTES);
                 a.thread().execute(() -> holds.set(true));
-                await(held);
+                Await.latch(held);
                 asked.getOutputStream()
                         .write(HandshakeResponse.accepted(B, List.of()).encode(WireFormat.HANDSHAKE, Optional.empty()));
                 letPass(500);
@@ -127,14 +128,6 @@ class SlowMachineTest {
 
                 assertEquals(List.of("opened", "greeted " + address + " b#1"), holding.events());
             }
-        }
-    }
-
-    private static void await(CountDownLatch latch) {
-        try {
-            latch.await();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 }

@@ -8,9 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import org.consort.links.LoopThreads;
 import org.consort.spi.ThreadRole;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The event loops of a transport: one that listens, and those that the groups are distributed over. A loop's thread
@@ -20,9 +19,6 @@ import org.slf4j.LoggerFactory;
  * whose thread would outlive the transport by a second.
  */
 final class EventLoops {
-
-    private static final Logger LOG = LoggerFactory.getLogger(EventLoops.class);
-    private static final long END_MILLIS = 5000;
 
     private final TcpSettings settings;
     private final String name;
@@ -92,24 +88,8 @@ final class EventLoops {
     void close() {
         List<EventLoop> all = new ArrayList<>(loops);
         all.add(listening);
-        all.forEach(loop -> loop.shutdownGracefully(0, END_MILLIS, TimeUnit.MILLISECONDS));
-        boolean interrupted = false;
-        for (Thread thread : threadsStarted()) {
-            try {
-                // Not the loop's termination future: it completes a moment before the thread ends.
-                thread.join(END_MILLIS);
-                if (thread.isAlive()) {
-                    LOG.error(
-                            "CONSORT-T201 {} did not stop within {} ms: a handler of one of its groups is blocked",
-                            thread.getName(),
-                            END_MILLIS);
-                }
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        all.forEach(loop -> loop.shutdownGracefully(0, LoopThreads.END_MILLIS, TimeUnit.MILLISECONDS));
+        // Not the loop's termination future: it completes a moment before the thread ends.
+        LoopThreads.join(threadsStarted());
     }
 }

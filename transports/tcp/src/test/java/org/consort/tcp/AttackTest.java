@@ -16,64 +16,43 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.consort.MemberId;
-import org.consort.links.Endpoint;
 import org.consort.links.handshake.HandshakeFraming;
 import org.consort.links.handshake.HandshakePadding;
 import org.consort.links.handshake.HandshakeRequest;
 import org.consort.links.handshake.HandshakeResponse;
-import org.consort.spi.Frame;
-import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
-import org.consort.spi.transport.ChannelRequest;
-import org.consort.testkit.transport.CrashReportAttacks;
-import org.consort.testkit.transport.ForeignProcess;
-import org.consort.testkit.transport.RecordingHandler;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.consort.testkit.transport.AttackContract;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Invalid input on the port is counted and does no harm, and a link beside it continues to work. */
 @Tag("full")
-class AttackTest {
+class AttackTest extends AttackContract {
 
-    private static final MemberId A = new MemberId("a", 1);
-    private static final MemberId B = new MemberId("b", 1);
-    private static final int FRAME_LIMIT = 10_000;
-
-    private final RecordingHandler atA = Nodes.recorder();
-    private final RecordingHandler atB = Nodes.recorder();
-    private final TcpTransport victim = Nodes.open(Map.of("handshake.ms", "200"));
-    private final TcpTransport friend = Nodes.open(Map.of());
-    private final Channel b = victim.open(new ChannelRequest("g", B, FRAME_LIMIT, 50_000_000), atB);
-    private final Channel a = friend.open(new ChannelRequest("g", A, FRAME_LIMIT, 50_000_000), atA);
-
-    @BeforeEach
-    void link() {
-        a.thread().execute(() -> a.connect(B, victim.address()));
-        atB.until("inUp a#1");
-        atA.until("up b#1");
+    AttackTest() {
+        super(Nodes.open(Map.of("handshake.ms", "200")), Nodes.open(Map.of()));
     }
 
-    @AfterEach
-    void the_link_beside_it_goes_on() {
-        a.thread().execute(() -> a.offer(B, new Frame().putCopy(ByteBuffer.allocate(777))));
-        atB.untilFrame(777);
-        assertEquals(0, Nodes.counter(victim, "handler.errors"));
-        victim.close();
-        friend.close();
+    @Override
+    protected byte[] hello() {
+        return ByteBufUtil.getBytes(wire(request("g", new MemberId("evil", 1), B)));
     }
 
-    private Socket dial() throws IOException {
-        return dial(victim);
+    @Override
+    protected byte[] padding(int mtu) {
+        return WireFormat.HANDSHAKE.request(HandshakePadding.of(mtu));
     }
 
-    private static Socket dial(TcpTransport there) throws IOException {
-        Socket socket = new Socket(
-                InetAddress.getLoopbackAddress(),
-                Endpoint.parse(there.address()).orElseThrow().port());
-        socket.setSoTimeout(20_000);
-        return socket;
+    @Override
+    protected Optional<ConnectFailure> refusal(Socket socket) throws IOException {
+        return response(socket).refusal();
+    }
+
+    private static HandshakeResponse response(Socket socket) throws IOException {
+        return HandshakeResponse.decode(WireFormat.HANDSHAKE
+                .nextResponse(readMessage(socket))
+                .orElseThrow()
+                .body());
     }
 
     private static void send(Socket socket, ByteBuf bytes) throws IOException {
@@ -83,10 +62,6 @@ class AttackTest {
     private static ByteBuf wire(HandshakeRequest request) {
         return Unpooled.wrappedBuffer(
                 WireFormat.HANDSHAKE.request(request.encode().toBytes()));
-    }
-
-    private static ByteBuf padding(int mtu) {
-        return Unpooled.wrappedBuffer(WireFormat.HANDSHAKE.request(HandshakePadding.of(mtu)));
     }
 
     private static HandshakeRequest request(String group, MemberId from, MemberId to) {
@@ -102,90 +77,12 @@ class AttackTest {
         return socket;
     }
 
-    private static HandshakeResponse response(Socket socket) throws Exception {
-        ByteBuf bytes = Unpooled.wrappedBuffer(socket.getInputStream().readNBytes(HandshakeFraming.HEADER_BYTES));
-        int body = bytes.getUnsignedShortLE(6);
-        ByteBuf all = Unpooled.wrappedBuffer(
-                bytes, Unpooled.wrappedBuffer(socket.getInputStream().readNBytes(body)));
-        return HandshakeResponse.decode(
-                WireFormat.HANDSHAKE.nextResponse(all.nioBuffer()).orElseThrow().body());
-    }
-
-    /** True once the other side has closed. */
-    private static boolean closed(Socket socket) {
-        try {
-            return socket.getInputStream().read() < 0;
-        } catch (IOException reset) {
-            return true;
-        }
-    }
-
     private static ByteBuf numbers(int... numbers) {
         ByteBuffer bytes = ByteBuffer.allocate(numbers.length * 4).order(ByteOrder.LITTLE_ENDIAN);
         for (int number : numbers) {
             bytes.putInt(number);
         }
         return Unpooled.wrappedBuffer(bytes.flip());
-    }
-
-    @Test
-    void random_bytes_instead_of_a_handshake_are_counted_and_the_connection_closed() throws Exception {
-        Random random = new Random(42);
-        for (int i = 0; i < 100; i++) {
-            try (Socket socket = dial()) {
-                byte[] noise = new byte[1 + random.nextInt(5000)];
-                random.nextBytes(noise);
-                noise[0] = 0;
-                socket.getOutputStream().write(noise);
-                assertTrue(closed(socket));
-            } catch (IOException reset) {
-                assertTrue(true, "closed before all was sent");
-            }
-        }
-        Nodes.until("all are counted", () -> Nodes.counter(victim, "handshakes.bad") == 100);
-    }
-
-    @Test
-    void padding_is_accepted_once_before_a_request() throws Exception {
-        ByteBuf request = wire(request("g", new MemberId("padded", 1), B));
-        try (Socket socket = dial()) {
-            send(socket, Unpooled.copiedBuffer(padding(9001), request));
-            assertEquals(Optional.empty(), response(socket).refusal());
-        }
-        try (Socket socket = dial()) {
-            send(socket, Unpooled.copiedBuffer(padding(100), padding(100), request));
-            assertTrue(closed(socket));
-        }
-        Nodes.until("it is counted", () -> Nodes.counter(victim, "handshakes.bad") == 1);
-    }
-
-    @Test
-    void a_crash_report_of_any_wrong_length_is_not_answered() {
-        byte[] report = a.crashReport(new byte[Channel.REPORT_LIMIT_BYTES]).orElseThrow();
-        CrashReportAttacks.sendWrongLengths(victim.address(), report);
-        assertEquals(0, atB.count("reported"));
-        assertEquals(0, Nodes.counter(victim, "reports"));
-    }
-
-    @Test
-    void a_flood_of_crash_reports_reaches_the_handler_only_in_part() {
-        byte[] report = a.crashReport(new byte[10]).orElseThrow();
-        int answered = CrashReportAttacks.flood(victim.address(), report);
-        atB.until("reported a#1", answered);
-        assertEquals(answered, Nodes.counter(victim, "reports"));
-        Nodes.until("others are accepted later", () -> ForeignProcess.send(victim.address(), report).length > 0);
-    }
-
-    @Test
-    void a_handshake_that_never_ends_is_cut_off() throws Exception {
-        ByteBuf hello = wire(request("g", new MemberId("slow", 1), B));
-        try (Socket socket = dial();
-                Socket silent = dial()) {
-            send(socket, hello.slice(0, 11));
-            assertTrue(closed(socket));
-            assertTrue(closed(silent));
-        }
-        assertEquals(2, Nodes.counter(victim, "handshakes.late"));
     }
 
     @Test
@@ -197,7 +94,7 @@ class AttackTest {
                 assertTrue(closed(socket), "place " + place);
             }
         }
-        assertEquals(3, Nodes.counter(victim, "handshakes.bad"));
+        assertEquals(3, counter("handshakes.bad"));
     }
 
     @Test
@@ -222,7 +119,7 @@ class AttackTest {
             send(socket, Unpooled.wrappedBuffer(wire(request("g", new MemberId("evil", 1), B)), numbers(4, 1)));
             assertTrue(closed(socket));
         }
-        assertEquals(1, Nodes.counter(victim, "handshakes.bad"));
+        assertEquals(1, counter("handshakes.bad"));
     }
 
     @Test
@@ -255,7 +152,7 @@ class AttackTest {
             assertEquals(Optional.of(ConnectFailure.NO_SUCH_GROUP), response.refusal());
             assertTrue(response.why().contains("nonesuch"), response.why());
         }
-        assertEquals(1, Nodes.counter(victim, "handshakes.refused"));
+        assertEquals(1, counter("handshakes.refused"));
     }
 
     @Test
@@ -267,8 +164,8 @@ class AttackTest {
                 assertTrue(closed(socket), "length " + length);
             }
         }
-        Nodes.until("all are counted", () -> Nodes.counter(victim, "frames.bad") == lengths.length);
-        Nodes.until("all whole frames came", () -> atB.frames(4) == lengths.length);
+        await.until("all are counted", () -> counter("frames.bad") == lengths.length);
+        await.until("all whole frames came", () -> atB.frames(4) == lengths.length);
     }
 
     @Test
@@ -277,7 +174,7 @@ class AttackTest {
             send(socket, numbers(1000, 1, 2, 3));
         }
         atB.until("inDown evil#1");
-        assertEquals(1, Nodes.counter(victim, "frames.truncated"));
+        assertEquals(1, counter("frames.truncated"));
     }
 
     @Test
@@ -293,7 +190,7 @@ class AttackTest {
                 assertTrue(true, "closed before all was sent");
             }
         }
-        Nodes.until("all links are gone", () -> Nodes.counter(victim, "links.in") == 1);
+        await.until("all links are gone", () -> counter("links.in") == 1);
     }
 
     @Test

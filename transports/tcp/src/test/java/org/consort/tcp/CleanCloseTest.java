@@ -1,23 +1,21 @@
 package org.consort.tcp;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.util.ResourceLeakDetector;
-import java.nio.ByteBuffer;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.certificates.Authority;
-import org.consort.links.Endpoint;
 import org.consort.links.handshake.HandshakeRequest;
-import org.consort.spi.Frame;
-import org.consort.spi.Slab;
-import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelRequest;
+import org.consort.spi.transport.Transport;
+import org.consort.testkit.transport.CleanCloseContract;
+import org.consort.testkit.transport.ForeignProcess;
 import org.consort.testkit.transport.RecordingHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When close returns, nothing of the transport is left: no thread, no socket, no buffer. */
-class CleanCloseTest {
+class CleanCloseTest extends CleanCloseContract {
 
     @TempDir
     private static Path folder;
@@ -45,11 +43,14 @@ class CleanCloseTest {
         ResourceLeakDetector.setLevel(before);
     }
 
-    private static List<String> threads() {
-        return Thread.getAllStackTraces().keySet().stream()
-                .map(Thread::getName)
-                .filter(name -> name.startsWith("consort-tcp") || name.startsWith("globalEventExecutor"))
-                .toList();
+    @Override
+    protected Transport open() {
+        return Nodes.open(Map.of());
+    }
+
+    @Override
+    protected boolean ownsThread(String name) {
+        return name.startsWith("consort-tcp") || name.startsWith("globalEventExecutor");
     }
 
     private static Map<String, String> settings(String way) {
@@ -69,44 +70,9 @@ class CleanCloseTest {
         for (int round = 0; round < rounds; round++) {
             TcpTransport left = Nodes.open(settings);
             TcpTransport right = Nodes.open(settings);
-            RecordingHandler atA = Nodes.recorder();
-            RecordingHandler atB = Nodes.recorder();
-            Channel a = left.open(new ChannelRequest("g", new MemberId("a", 1), 100_000, 50_000_000), atA);
-            right.open(new ChannelRequest("g", new MemberId("b", 1), 100_000, 50_000_000), atB);
-            MemberId b = new MemberId("b", 1);
-            a.thread().execute(() -> {
-                a.connect(b, right.address());
-                a.connect(new MemberId("absent", 1), "localhost:1");
-                a.greet("127.0.0.1:1");
-            });
-            atA.until("up b#1");
-            Slab slab = Slab.of(ByteBuffer.allocateDirect(50_000));
-            Frame frame = new Frame().putInt(1).putRange(slab, 0, 50_000);
-            a.thread().execute(() -> {
-                for (int i = 0; i < 50; i++) {
-                    a.offer(b, frame);
-                }
-            });
-            if (round % 2 == 0) {
-                atB.untilFrame(50004);
-            }
-            right.close();
-            left.close();
-            assertEquals(List.of(), threads(), "round " + round);
+            closeWhileBusy(left, right, round);
             assertEquals(0, left.buffersHeld() + right.buffersHeld(), "round " + round);
-            assertEquals(1, slab.holders(), "round " + round);
         }
-    }
-
-    @Test
-    void closing_from_a_groups_thread_is_refused_and_not_a_deadlock() {
-        TcpTransport transport = Nodes.open(Map.of());
-        Channel channel =
-                transport.open(new ChannelRequest("g", new MemberId("a", 1), 100_000, 50_000_000), Nodes.recorder());
-        AtomicReference<Throwable> thrown = new AtomicReference<>();
-        channel.thread().execute(() -> thrown.set(assertThrows(IllegalStateException.class, transport::close)));
-        Nodes.until("it is refused", () -> thrown.get() != null);
-        transport.close();
     }
 
     @Test
@@ -116,9 +82,8 @@ class CleanCloseTest {
         RecordingHandler recorder = Nodes.recorder();
         transport.open(new ChannelRequest("g", new MemberId("a", 1), 100_000, 50_000_000), recorder);
         HandshakeRequest request = new HandshakeRequest(
-                "g", new MemberId("mute", 1), "127.0.0.1:1", java.util.Optional.of(new MemberId("a", 1)), List.of());
-        try (java.net.Socket mute = new java.net.Socket(
-                "127.0.0.1", Endpoint.parse(transport.address()).orElseThrow().port())) {
+                "g", new MemberId("mute", 1), "127.0.0.1:1", Optional.of(new MemberId("a", 1)), List.of());
+        try (Socket mute = ForeignProcess.dial(transport.address())) {
             mute.getOutputStream()
                     .write(WireFormat.HANDSHAKE.request(request.encode().toBytes()));
             recorder.until("inUp mute#1");

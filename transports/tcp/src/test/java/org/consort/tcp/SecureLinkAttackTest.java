@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consort.MemberId;
-import org.consort.links.Endpoint;
 import org.consort.links.handshake.HandshakeFraming;
 import org.consort.links.handshake.HandshakeResponse;
 import org.consort.links.handshake.MessageType;
@@ -26,6 +25,7 @@ import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.Transport;
+import org.consort.testkit.transport.ForeignProcess;
 import org.consort.testkit.transport.RecordingHandler;
 import org.consort.testkit.transport.SecureTransports;
 import org.consort.testkit.transport.TcpProxy;
@@ -85,13 +85,6 @@ class SecureLinkAttackTest {
         assertEquals(PAYLOAD, atB.texts().get(frames - 1));
     }
 
-    private Socket dial() throws IOException {
-        int port = Endpoint.parse(victim.address()).orElseThrow().port();
-        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout(20_000);
-        return socket;
-    }
-
     /** Everything that is received until the other side closes. */
     private static byte[] rest(Socket socket) throws IOException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
@@ -137,7 +130,7 @@ class SecureLinkAttackTest {
 
     /** An attacker's connection that repeated a's handshake and received a challenge. */
     private Socket challenged() throws IOException {
-        Socket socket = dial();
+        Socket socket = ForeignProcess.dial(victim.address());
         socket.getOutputStream().write(recorded(0));
         byte[] challenge = message(socket);
         assertEquals((byte) MessageType.CHALLENGE, challenge[HandshakeFraming.HEADER_BYTES]);
@@ -183,7 +176,7 @@ class SecureLinkAttackTest {
             assertRevealsNoName(rest(socket));
         }
         assertEquals(1, Nodes.counter(victim, "handshakes.denied"));
-        try (Socket socket = dial()) {
+        try (Socket socket = ForeignProcess.dial(victim.address())) {
             socket.getOutputStream().write(session);
             assertRevealsNoName(rest(socket));
         }
@@ -241,7 +234,7 @@ class SecureLinkAttackTest {
         byte[] hello = recorded(0);
         Socket[] sockets = new Socket[700];
         for (int i = 0; i < sockets.length; i++) {
-            sockets[i] = dial();
+            sockets[i] = ForeignProcess.dial(victim.address());
             send(sockets[i], hello);
         }
         for (Socket socket : sockets) {

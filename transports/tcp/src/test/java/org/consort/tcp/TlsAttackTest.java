@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -30,6 +29,7 @@ import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.ChannelRequest;
+import org.consort.testkit.transport.ForeignProcess;
 import org.consort.testkit.transport.RecordingHandler;
 import org.consort.testkit.transport.TcpProxy;
 import org.junit.jupiter.api.AfterEach;
@@ -116,12 +116,6 @@ class TlsAttackTest {
 
     private static int port(TcpTransport of) {
         return Endpoint.parse(of.address()).orElseThrow().port();
-    }
-
-    private Socket dial() throws IOException {
-        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port(victim));
-        socket.setSoTimeout(30_000);
-        return socket;
     }
 
     private static void awaitEnd(Socket socket) throws IOException {
@@ -293,7 +287,7 @@ class TlsAttackTest {
 
     @Test
     void who_breaks_off_in_the_middle_is_counted() throws IOException {
-        try (Socket socket = dial()) {
+        try (Socket socket = ForeignProcess.dial(victim.address())) {
             socket.getOutputStream().write(new byte[] {22, 3, 1, 2, 0, 1});
             socket.setSoLinger(true, 0);
         }
@@ -304,7 +298,7 @@ class TlsAttackTest {
     @Test
     void records_of_nonsense_and_of_more_bytes_than_there_may_be_are_closed() throws IOException {
         for (int length : new int[] {0xffff, 0x8000, 600, 0}) {
-            try (Socket socket = dial()) {
+            try (Socket socket = ForeignProcess.dial(victim.address())) {
                 byte[] record = new byte[5 + length];
                 ByteBuffer.wrap(record).put((byte) 22).putShort((short) 0x0301).putShort((short) length);
                 socket.getOutputStream().write(record);
@@ -321,7 +315,7 @@ class TlsAttackTest {
     void a_flood_of_half_handshakes_is_bounded_and_ends() throws IOException {
         Socket[] sockets = new Socket[600];
         for (int i = 0; i < sockets.length; i++) {
-            sockets[i] = dial();
+            sockets[i] = ForeignProcess.dial(victim.address());
             if (i == 0) {
                 // This one is slow; the others are silent.
                 sockets[i].getOutputStream().write(new byte[] {22, 3, 1, 2, 0, 1});

@@ -1,5 +1,6 @@
 package org.consort.testkit.transport;
 
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -16,6 +17,15 @@ public interface Await {
      * @throws AssertionError if it does not within a generous time
      */
     void until(String what, BooleanSupplier condition);
+
+    /** Blocks until the latch opens or the thread is interrupted. Use it to make a channel's thread hang. */
+    static void latch(CountDownLatch latch) {
+        try {
+            latch.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
 
     /** Waits in real time. */
     static Await real(long limitMillis) {

@@ -27,7 +27,7 @@ public interface FlowContract extends UsesTestBed {
         CountDownLatch recovered = new CountDownLatch(1);
         AtomicInteger received = new AtomicInteger();
         b.take((from, slab, offset, length) -> {
-            await(recovered);
+            Await.latch(recovered);
             received.incrementAndGet();
             bed().await().stir();
         });
@@ -57,7 +57,7 @@ public interface FlowContract extends UsesTestBed {
         a.link(b);
         a.link(c);
         CountDownLatch recovered = new CountDownLatch(1);
-        b.take((from, slab, offset, length) -> await(recovered));
+        b.take((from, slab, offset, length) -> Await.latch(recovered));
         Slab slab = Slab.of(ByteBuffer.allocateDirect(64 * 1024));
         while (a.offer(b.id(), new Frame().putRange(slab, 0, 64 * 1024)) == Offer.ACCEPTED) {
             assertEquals(0, a.count("down"));
@@ -74,7 +74,7 @@ public interface FlowContract extends UsesTestBed {
         TestMember b = bed().member("b");
         a.link(b);
         CountDownLatch recovered = new CountDownLatch(1);
-        b.take((from, slab, offset, length) -> await(recovered));
+        b.take((from, slab, offset, length) -> Await.latch(recovered));
         Slab slab = Slab.of(ByteBuffer.allocateDirect(64 * 1024));
         while (a.offer(b.id(), new Frame().putRange(slab, 0, 64 * 1024)) == Offer.ACCEPTED) {
             assertEquals(0, a.count("down"));
@@ -87,13 +87,5 @@ public interface FlowContract extends UsesTestBed {
         recovered.countDown();
         a.until("up b#1", 2);
         assertEquals(Offer.ACCEPTED, a.say(b, "again"));
-    }
-
-    private static void await(CountDownLatch latch) {
-        try {
-            latch.await();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

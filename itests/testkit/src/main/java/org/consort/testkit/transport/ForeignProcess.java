@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Assumptions;
 /** Sends messages to a transport's port as a non-member process does, over a plain TCP connection. */
 public final class ForeignProcess {
 
-    private static final int TIMEOUT_MILLIS = 20_000;
+    private static final int TIMEOUT_MILLIS = 30_000;
 
     private ForeignProcess() {}
 
@@ -25,9 +25,7 @@ public final class ForeignProcess {
      * @param address where to send it, as {@code HOST:PORT}
      */
     public static byte[] send(String address, byte[] message) {
-        int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.setSoTimeout(TIMEOUT_MILLIS);
+        try (Socket socket = dial(address)) {
             socket.getOutputStream().write(message);
             // So a message that lacks its end is not waited for.
             socket.shutdownOutput();
@@ -35,5 +33,13 @@ public final class ForeignProcess {
         } catch (IOException reset) {
             return new byte[0];
         }
+    }
+
+    /** Connects to the port of an address on this machine. Reads time out after 30 seconds. */
+    public static Socket dial(String address) throws IOException {
+        int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
+        return socket;
     }
 }

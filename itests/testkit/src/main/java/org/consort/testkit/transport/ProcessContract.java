@@ -128,10 +128,10 @@ public abstract class ProcessContract {
         CountDownLatch released = new CountDownLatch(1);
         member.take((from, slab, offset, length) -> {
             held.countDown();
-            await(released);
+            Await.latch(released);
         });
         other.say(member, "hold on");
-        await(held);
+        Await.latch(held);
         there.close();
         released.countDown();
         member.until("refused " + other.address() + " NOBODY");
@@ -156,14 +156,6 @@ public abstract class ProcessContract {
         System.out.printf("bytes of garbage per frame: sent %.2f, received %.2f%n", perSent, perReceived);
         assertTrue(perSent < GARBAGE_BYTES, "sent: " + perSent);
         assertTrue(perReceived < GARBAGE_BYTES, "received: " + perReceived);
-    }
-
-    private static void await(CountDownLatch latch) {
-        try {
-            latch.await();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     private static void exchange(Runnable offer, TestMember sender, AtomicInteger received) {
