@@ -1,7 +1,6 @@
 package org.consort.testkit.check;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +35,8 @@ public final class MemoryOrder {
             long index,
             boolean entry,
             Map<String, Long> reads,
-            Map<String, Long> writes) {}
+            Map<String, Long> writes)
+            implements TimedOperation {}
 
     /** A session's read or response, in program order. */
     private record Step(String session, String cell, long value, Optional<Long> own, long told) {}
@@ -87,7 +87,7 @@ public final class MemoryOrder {
                         .map(this::readViolation)
                         .flatMap(Optional::stream)
                         .findFirst())
-                .or(this::realTimeViolation)
+                .or(() -> TimedOperation.realTimeViolation(operations))
                 .or(this::monotonicityViolation);
     }
 
@@ -109,27 +109,6 @@ public final class MemoryOrder {
                     && !operation.writes().containsKey(read.getKey())) {
                 return Optional.of(
                         operation + " wrote to " + read.getKey() + " nevertheless: " + versions.get(operation.index()));
-            }
-        }
-        return Optional.empty();
-    }
-
-    /** Checks real-time order: no operation may precede one that completed before it was called. */
-    private Optional<String> realTimeViolation() {
-        List<Operation> byCall = new ArrayList<>(operations);
-        byCall.sort(Comparator.comparingLong(Operation::called));
-        List<Operation> byEnd = new ArrayList<>(operations);
-        byEnd.sort(Comparator.comparingLong(Operation::told));
-        int ended = 0;
-        Operation furthest = null;
-        for (Operation operation : byCall) {
-            while (ended < byEnd.size() && byEnd.get(ended).told() < operation.called()) {
-                Operation end = byEnd.get(ended++);
-                furthest = furthest == null || end.index() > furthest.index() ? end : furthest;
-            }
-            if (furthest != null && furthest.index() > operation.index()) {
-                return Optional.of(
-                        operation + " was called after " + furthest + " had completed, but is ordered before it");
             }
         }
         return Optional.empty();

@@ -1,7 +1,6 @@
 package org.consort.testkit.check;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +43,8 @@ public final class StrictSerializability {
             long index,
             boolean entry,
             List<Access> reads,
-            Map<String, String> writes) {}
+            Map<String, String> writes)
+            implements TimedOperation {}
 
     private final List<Operation> operations = new ArrayList<>();
     private final Map<String, NavigableMap<Long, String>> versions = new HashMap<>();
@@ -73,7 +73,7 @@ public final class StrictSerializability {
                 return wrong;
             }
         }
-        return realTimeViolation();
+        return TimedOperation.realTimeViolation(operations);
     }
 
     private Optional<String> learn(Operation operation) {
@@ -111,27 +111,6 @@ public final class StrictSerializability {
             if (revision != read.revision()) {
                 return Optional.of(
                         operation + " read " + read + ", but revision " + revision + " is ordered before it");
-            }
-        }
-        return Optional.empty();
-    }
-
-    /** Checks real-time order: no operation may precede one that completed before it was called. */
-    private Optional<String> realTimeViolation() {
-        List<Operation> byCall = new ArrayList<>(operations);
-        byCall.sort(Comparator.comparingLong(Operation::called));
-        List<Operation> byEnd = new ArrayList<>(operations);
-        byEnd.sort(Comparator.comparingLong(Operation::told));
-        int ended = 0;
-        Operation furthest = null;
-        for (Operation operation : byCall) {
-            while (ended < byEnd.size() && byEnd.get(ended).told() < operation.called()) {
-                Operation end = byEnd.get(ended++);
-                furthest = furthest == null || end.index() > furthest.index() ? end : furthest;
-            }
-            if (furthest != null && furthest.index() > operation.index()) {
-                return Optional.of(
-                        operation + " was called after " + furthest + " had completed, but is ordered before it");
             }
         }
         return Optional.empty();

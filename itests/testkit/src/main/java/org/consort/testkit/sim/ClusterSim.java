@@ -175,20 +175,7 @@ public final class ClusterSim {
 
     /** Runs a schedule; if it fails, runs it again to trace it. */
     public static SimResult run(Plan plan, Schedule schedule) {
-        SimResult result = runOnce(plan, schedule, Trace.none());
-        if (result.violation().isEmpty()) {
-            return result;
-        }
-        SimResult again = runOnce(plan, schedule, Trace.last(TRACE_LINES));
-        return again.violation().equals(result.violation())
-                ? again
-                : new SimResult(
-                        schedule,
-                        Optional.of("not deterministic: first " + result.violation() + ", then " + again.violation()),
-                        again.history(),
-                        again.events(),
-                        again.virtualNanos(),
-                        again.trace());
+        return SimResult.withTraceOnFailure(TRACE_LINES, trace -> runOnce(plan, schedule, trace));
     }
 
     /** Runs a schedule once. */

@@ -2,6 +2,7 @@ package org.consort.testkit.sim;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.consort.testkit.check.History;
 
 /**
@@ -32,5 +33,23 @@ public record SimResult(
             throw new AssertionError(violation.get() + "\n  seed " + schedule.seed() + ", replay: " + replay
                     + "\n  schedule: " + schedule + "\n  last events:\n    " + String.join("\n    ", trace));
         }
+    }
+
+    /** Runs without a trace. After a violation, runs again with a trace of this many lines, and checks that the violation is the same. */
+    static SimResult withTraceOnFailure(int lines, Function<Trace, SimResult> run) {
+        SimResult result = run.apply(Trace.none());
+        if (result.violation().isEmpty()) {
+            return result;
+        }
+        SimResult again = run.apply(Trace.last(lines));
+        return again.violation().equals(result.violation())
+                ? again
+                : new SimResult(
+                        again.schedule(),
+                        Optional.of("not deterministic: first " + result.violation() + ", then " + again.violation()),
+                        again.history(),
+                        again.events(),
+                        again.virtualNanos(),
+                        again.trace());
     }
 }

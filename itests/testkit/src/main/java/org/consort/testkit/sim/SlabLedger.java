@@ -29,11 +29,6 @@ public final class SlabLedger {
         return made - released;
     }
 
-    /** The total number of slabs allocated. */
-    public long made() {
-        return made;
-    }
-
     /**
      * Checks that nobody wrote to freed memory.
      *
