@@ -95,7 +95,7 @@ public interface Database {
      * Runs an optimistic transaction, whose body can read before it decides what to write. The body reads one revision, which contains
      * everything that was acknowledged anywhere before the call. The commit checks that what the body has read has not changed. After a
      * conflict, the transaction waits up to about a minute for other transactions on the same rows, and then runs the body again. After
-     * {@code database.transact.attempts} attempts, it is rejected with {@link DatabaseError#CONFLICT}. If the body throws, the transaction
+     * 64 attempts, it is rejected with {@link DatabaseError#CONFLICT}. If the body throws, the transaction
      * is rejected with {@link DatabaseError#BODY_FAILED}, and the cause is what the body threw. If it reads or writes a missing table, it is
      * rejected with {@link DatabaseError#NO_SUCH_TABLE}. A transaction that writes nothing needs no log entry.
      *

@@ -125,9 +125,9 @@ class TablesTest {
                 IllegalArgumentException.class,
                 () -> new DatabaseFactory()
                         .create(
-                                new Settings("database", Map.of("transact.atempts", "3")),
+                                new Settings("database", Map.of("limit.byts", "3")),
                                 cluster.nodes.get(0).group()));
-        assertTrue(why.getMessage().contains("transact.attempts"), why.getMessage());
+        assertTrue(why.getMessage().contains("limit.bytes"), why.getMessage());
     }
 
     @Test

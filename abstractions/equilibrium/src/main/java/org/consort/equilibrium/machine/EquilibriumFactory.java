@@ -4,7 +4,6 @@ import java.util.List;
 import org.consort.Group;
 import org.consort.equilibrium.Equilibrium;
 import org.consort.spi.Settings;
-import org.consort.spi.WireVersion;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
 import org.osgi.service.component.annotations.Component;
@@ -12,8 +11,6 @@ import org.osgi.service.component.annotations.Component;
 /** Makes the equilibrium model. The host finds the factory as an OSGi service or on the class path. */
 @Component(service = ModelFactory.class, property = "consort.abstraction=" + EquilibriumFactory.NAME)
 public final class EquilibriumFactory implements ModelFactory {
-
-    private static final String WIRE = "1.0";
 
     /** The model's name. */
     static final String NAME = "equilibrium";
@@ -29,11 +26,6 @@ public final class EquilibriumFactory implements ModelFactory {
     @Override
     public String name() {
         return NAME;
-    }
-
-    @Override
-    public WireVersion wire() {
-        return WireVersion.parse(WIRE);
     }
 
     @Override

@@ -4,7 +4,6 @@ import java.util.List;
 import org.consort.Group;
 import org.consort.memory.Memory;
 import org.consort.spi.Settings;
-import org.consort.spi.WireVersion;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
 import org.osgi.service.component.annotations.Component;
@@ -12,8 +11,6 @@ import org.osgi.service.component.annotations.Component;
 /** Provides the distributed shared memory to the host, as an OSGi service or from the class path. */
 @Component(service = ModelFactory.class, property = "consort.abstraction=" + MemoryFactory.NAME)
 public final class MemoryFactory implements ModelFactory {
-
-    private static final String WIRE = "1.0";
 
     /** The model's name. */
     static final String NAME = "memory";
@@ -26,11 +23,6 @@ public final class MemoryFactory implements ModelFactory {
     @Override
     public String name() {
         return NAME;
-    }
-
-    @Override
-    public WireVersion wire() {
-        return WireVersion.parse(WIRE);
     }
 
     @Override

@@ -7,7 +7,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.consort.Group;
 import org.consort.service.Services;
 import org.consort.spi.Settings;
-import org.consort.spi.WireVersion;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.replication.ReplicationAlgorithm;
@@ -20,8 +19,6 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 /** Makes the services model. The host finds the factory as an OSGi service or on the class path. */
 @Component(service = ModelFactory.class, property = "consort.abstraction=" + ServicesFactory.NAME)
 public final class ServicesFactory implements ModelFactory {
-
-    private static final String WIRE = "1.0";
 
     /** The model's name. */
     static final String NAME = "services";
@@ -52,11 +49,6 @@ public final class ServicesFactory implements ModelFactory {
     @Override
     public String name() {
         return NAME;
-    }
-
-    @Override
-    public WireVersion wire() {
-        return WireVersion.parse(WIRE);
     }
 
     @Override
