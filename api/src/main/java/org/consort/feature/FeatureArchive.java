@@ -1,14 +1,13 @@
 package org.consort.feature;
 
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.consort.spi.Digests;
 
 /** A feature with the jars of its bundles, in memory. {@link FeatureReader} creates one from files. Immutable. */
 public final class FeatureArchive {
@@ -77,12 +76,7 @@ public final class FeatureArchive {
         }
 
         private static String sha256(byte[] jar) {
-            try {
-                return HexFormat.of()
-                        .formatHex(MessageDigest.getInstance("SHA-256").digest(jar));
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("every JVM has SHA-256", e);
-            }
+            return HexFormat.of().formatHex(Digests.sha256().digest(jar));
         }
     }
 }

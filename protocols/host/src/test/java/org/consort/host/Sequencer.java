@@ -19,6 +19,7 @@ import org.consort.spi.Settings;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.EpochStart;
+import org.consort.spi.protocol.MemberCodec;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -160,7 +161,7 @@ public final class Sequencer implements Protocol {
             case SYNCED -> synced(from, in);
             case ADMIT -> {
                 in.getByte();
-                sequencerView.joining(ViewCodec.readMember(in));
+                sequencerView.joining(MemberCodec.read(in));
             }
             case LEAVE -> sequencerView.leaving(from);
             default -> throw new MalformedException("kind " + slab.bytes().get(offset));

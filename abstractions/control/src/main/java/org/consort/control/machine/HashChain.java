@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -15,6 +14,7 @@ import org.consort.control.Decision;
 import org.consort.control.History;
 import org.consort.control.HistoryHead;
 import org.consort.control.HistoryRecord;
+import org.consort.spi.Digests;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +26,7 @@ final class HashChain {
     static final int HASH_BYTES = 32;
 
     private final AtomicReferenceArray<@Nullable Link> kept;
-    private final MessageDigest digest = newDigest();
+    private final MessageDigest digest = Digests.sha256();
     private final ByteBuffer fixed = ByteBuffer.allocate(45).order(ByteOrder.LITTLE_ENDIAN);
     private volatile Tip tip = new Tip(0, new byte[HASH_BYTES]);
 
@@ -99,7 +99,7 @@ final class HashChain {
     }
 
     static byte[] sha256(ByteBuffer bytes) {
-        MessageDigest digest = newDigest();
+        MessageDigest digest = Digests.sha256();
         digest.update(bytes.duplicate());
         return digest.digest();
     }
@@ -124,13 +124,5 @@ final class HashChain {
 
     private static String hex(byte[] hash) {
         return HexFormat.of().formatHex(hash);
-    }
-
-    private static MessageDigest newDigest() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
     }
 }

@@ -16,7 +16,6 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -31,6 +30,7 @@ import org.consort.feature.BundleArtifact;
 import org.consort.feature.FeatureSet;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
+import org.consort.spi.Digests;
 import org.consort.spi.MalformedException;
 import org.consort.spi.feature.FeatureCodec;
 import org.consort.spi.feature.FeatureTask;
@@ -58,14 +58,6 @@ final class FeatureStore {
         this.index = folder.resolve("index");
         this.pending = folder.resolve("index.pending");
         this.temporary = folder.resolve("write.tmp");
-    }
-
-    static MessageDigest digest(String algorithm) {
-        try {
-            return MessageDigest.getInstance(algorithm);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has " + algorithm, e);
-        }
     }
 
     Path jar(BundleArtifact bundle) {
@@ -217,7 +209,7 @@ final class FeatureStore {
         if (!Files.isRegularFile(file) || Files.size(file) != bundle.sizeBytes()) {
             return false;
         }
-        MessageDigest sha256 = digest("SHA-256");
+        MessageDigest sha256 = Digests.sha256();
         try (InputStream in = new DigestInputStream(Files.newInputStream(file), sha256)) {
             in.transferTo(OutputStream.nullOutputStream());
         }

@@ -21,6 +21,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.consort.feature.BundleArtifact;
 import org.consort.spi.Blocking;
+import org.consort.spi.Digests;
 import org.jspecify.annotations.Nullable;
 
 /** Finds jars in repositories that have Maven's layout. Downloads are verified, and are not cached. Not thread-safe. */
@@ -97,7 +98,7 @@ final class MavenRepositories {
         String suffix = "." + algorithm.replace("-", "").toLowerCase(Locale.ROOT);
         Optional<String> expected = get(URI.create(uri + suffix), CHECKSUM_BYTES)
                 .map(text -> new String(text, StandardCharsets.US_ASCII).strip().split("\\s", 2)[0]);
-        String actual = HexFormat.of().formatHex(FeatureStore.digest(algorithm).digest(jar));
+        String actual = HexFormat.of().formatHex(Digests.of(algorithm).digest(jar));
         if (expected.isPresent() && !expected.get().equalsIgnoreCase(actual)) {
             throw new IOException(
                     uri + " does not match its " + suffix + " file: try again, or use another repository");

@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -22,6 +21,7 @@ import org.consort.host.transfer.StreamFraming;
 import org.consort.host.wire.ViewCodec;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
+import org.consort.spi.Digests;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
@@ -47,7 +47,7 @@ public final class BackupFile {
 
     static void write(String group, SnapshotFile.Content snapshot, List<UndeliveredTail.Entry> tail, OutputStream to)
             throws IOException {
-        MessageDigest digest = sha256();
+        MessageDigest digest = Digests.sha256();
         AtomicLong length = new AtomicLong();
         OutputStream out = new BufferedOutputStream(
                 new DigestOutputStream(to, digest) {
@@ -146,7 +146,7 @@ public final class BackupFile {
                         file
                                 + " is not a Consort backup, or its beginning is damaged. To copy the keys of an etcd server, use 'etcdctl make-mirror'");
             }
-            MessageDigest digest = sha256();
+            MessageDigest digest = Digests.sha256();
             while (piece.length == BUFFER_BYTES) {
                 digest.update(piece);
                 piece = in.readNBytes(BUFFER_BYTES);
@@ -158,14 +158,6 @@ public final class BackupFile {
                 throw new IOException(
                         file + " is damaged or incomplete: its checksum does not match. Use another backup");
             }
-        }
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 }

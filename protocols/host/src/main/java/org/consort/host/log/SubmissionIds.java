@@ -2,11 +2,11 @@ package org.consort.host.log;
 
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 import org.consort.Receipt;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
+import org.consort.spi.Digests;
 import org.consort.spi.MalformedException;
 
 /**
@@ -32,11 +32,7 @@ public final class SubmissionIds {
 
     SubmissionIds(int remembered) {
         this.remembered = remembered;
-        try {
-            this.digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        this.digest = Digests.sha256();
     }
 
     /**

@@ -95,12 +95,12 @@ import org.consort.host.wire.Heartbeat;
 import org.consort.host.wire.JoinRequest;
 import org.consort.host.wire.JoinResponse;
 import org.consort.host.wire.MemberReport;
-import org.consort.host.wire.ViewCodec;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.MemoryShare;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.MemberCodec;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.protocol.Tally;
@@ -352,8 +352,7 @@ public final class LocalMember {
                 joiner.catchUp(f.from(), f.nowNanos());
             }
         });
-        frames.fromPeer(
-                FrameKind.CATCH_UP, (from, in, now) -> sponsor.onCatchUp(from.id, ViewCodec.readMember(in), now));
+        frames.fromPeer(FrameKind.CATCH_UP, (from, in, now) -> sponsor.onCatchUp(from.id, MemberCodec.read(in), now));
         frames.fromAnyNode(FrameKind.CRASH_REPORT, f -> crashReports.heard(f.from(), f.body(), f.nowNanos()));
     }
 

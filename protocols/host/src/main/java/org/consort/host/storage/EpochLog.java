@@ -177,11 +177,6 @@ public final class EpochLog {
         return requested;
     }
 
-    /** The number that the last sync was given. */
-    long requested() {
-        return requested;
-    }
-
     /** The last number up to which all is on disk, whether or not it counts yet. */
     public long onDisk() {
         return stable;

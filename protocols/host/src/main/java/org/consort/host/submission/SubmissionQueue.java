@@ -279,16 +279,6 @@ public final class SubmissionQueue {
         }
     }
 
-    /** Makes the next submission start a new block. */
-    public void breakBlock(Delivery level) {
-        lock.lock();
-        try {
-            levels[level.ordinal()].closeOpen();
-        } finally {
-            lock.unlock();
-        }
-    }
-
     /** Holds back later submissions until {@link #release}. Those that are already queued can still be taken. */
     public void hold() {
         lock.lock();

@@ -5,6 +5,7 @@ import org.consort.Member;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
+import org.consort.spi.protocol.MemberCodec;
 
 /**
  * A node's request to be admitted to the group.
@@ -56,7 +57,7 @@ public record JoinRequest(
                     "a join request of version " + version + "; this node uses version " + VERSION);
         }
         JoinRequest request = new JoinRequest(
-                ViewCodec.readMember(in),
+                MemberCodec.read(in),
                 in.getText(),
                 ViewCodec.texts(in),
                 ViewCodec.texts(in),

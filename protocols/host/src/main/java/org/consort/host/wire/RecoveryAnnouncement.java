@@ -7,6 +7,7 @@ import org.consort.Member;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
+import org.consort.spi.protocol.MemberCodec;
 import org.consort.spi.protocol.RecoveredLog.EntryId;
 
 /**
@@ -46,7 +47,7 @@ public record RecoveryAnnouncement(Member sender, List<Long> epochs, long line, 
      * @throws MalformedException if it is malformed
      */
     public static RecoveryAnnouncement read(ByteReader in) {
-        Member sender = ViewCodec.readMember(in);
+        Member sender = MemberCodec.read(in);
         int count = in.count(EPOCHS_LIMIT, Long.BYTES);
 
         List<Long> epochs = new ArrayList<>();

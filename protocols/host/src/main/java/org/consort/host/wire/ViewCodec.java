@@ -12,16 +12,13 @@ import org.consort.spi.protocol.MemberCodec;
 /** Views and members as bytes. */
 public final class ViewCodec {
 
-    private static final int MIN_MEMBER_BYTES = 4 + 4 + 8 + 4 + 4;
-
     private ViewCodec() {}
 
     /** Appends a view. */
     public static void write(ByteWriter out, View view) {
         out.putLong(view.line()).putLong(view.number()).putLong(view.index());
         out.putByte(view.policy().ordinal()).putInt(view.nextOrdinal());
-        out.putInt(view.quorumOf().size());
-        view.quorumOf().forEach(out::putText);
+        texts(out, view.quorumOf());
         out.putInt(view.size());
         view.members().forEach(member -> write(out, member));
     }
@@ -38,11 +35,7 @@ public final class ViewCodec {
         View.Policy policy = policy(in.getByte());
         int nextOrdinal = in.getInt();
         List<String> quorumOf = texts(in);
-        int count = in.count(Integer.MAX_VALUE, MIN_MEMBER_BYTES);
-        List<Member> members = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            members.add(readMember(in));
-        }
+        List<Member> members = MemberCodec.readAll(in, Integer.MAX_VALUE);
         if (members.isEmpty()) {
             throw new MalformedException("a view without members");
         }
@@ -55,15 +48,6 @@ public final class ViewCodec {
                 .putId(member.id())
                 .putTexts(member.addresses())
                 .putTexts(member.properties());
-    }
-
-    /**
-     * Reads a member.
-     *
-     * @throws MalformedException if it is malformed
-     */
-    public static Member readMember(ByteReader in) {
-        return MemberCodec.read(in);
     }
 
     /** Reads a count, followed by that many texts. */

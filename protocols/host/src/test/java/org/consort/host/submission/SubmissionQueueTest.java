@@ -55,7 +55,7 @@ class SubmissionQueueTest {
         for (int i = 0; i < 10; i++) {
             submit(100);
         }
-        submissions.breakBlock(Delivery.ATOMIC);
+        submissions.hold();
         int seq = 1;
         for (int[] limitAndEntries : new int[][] {{1, 1}, {300, 3}, {10_000, 6}}) {
             Block block =

@@ -4,8 +4,6 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,6 +22,7 @@ import org.consort.scheduler.JobLimits;
 import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.JobTarget;
 import org.consort.spi.ByteWriter;
+import org.consort.spi.Digests;
 import org.consort.spi.Settings;
 
 /**
@@ -64,11 +63,7 @@ final class JobText {
         ByteWriter out = new ByteWriter();
         new TreeSet<>(fields.stringPropertyNames())
                 .forEach(name -> out.putText(name).putText(fields.getProperty(name)));
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(out.toBytes());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
+        return Digests.sha256().digest(out.toBytes());
     }
 
     private static void writeSpec(Properties out, JobSpec spec) {
