@@ -44,7 +44,7 @@ final class AdverseSchedules {
         }
         return Schedule.quiet(seed, members)
                 .load(new Schedule.Load(at, random.between(8_000, 30_000), random.chance(0.3) ? 2_000 : 150, 0.9))
-                .alsoFaults(faults);
+                .withExtraFaults(faults);
     }
 
     private static List<Fault> faultsOf(String who, long millis, SeededRandom random) {

@@ -29,6 +29,6 @@ final class BundleUpdateSchedules {
             long away = random.chance(0.1) ? LONG_MILLIS : random.between(1, 150);
             more.add(new Schedule.Timed(at, new Fault.Replace(who, random.pick(of), away)));
         }
-        return schedule.alsoFaults(more);
+        return schedule.withExtraFaults(more);
     }
 }

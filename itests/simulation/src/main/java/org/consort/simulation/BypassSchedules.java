@@ -58,7 +58,7 @@ final class BypassSchedules {
                     "resilience", (key, value) -> String.valueOf(Math.max(Integer.parseInt(value), members - 1)));
         }
         return new Schedule(seed, members, policy, settings, NetworkConditions.any(random), load, List.of())
-                .alsoFaults(faults);
+                .withExtraFaults(faults);
     }
 
     /** All members crash but one, which was silent shortly before and may still be bypassed. */

@@ -68,7 +68,7 @@ final class MinorityLossSchedules {
         Schedule.Load load =
                 new Schedule.Load(at, random.between(3_000, 20_000), random.chance(0.2) ? 3_000 : 150, 0.9);
         return new Schedule(seed, members, View.Policy.MAJORITY, Map.of(), conditions(random), load, List.of())
-                .alsoFaults(faults);
+                .withExtraFaults(faults);
     }
 
     private static NetworkConditions conditions(SeededRandom random) {

@@ -47,6 +47,6 @@ final class PowerLossSchedules {
             at += random.between(1_000, 4_000);
         }
         Schedule.Load load = new Schedule.Load(at + 1_000, random.between(3_000, 20_000), 150, 0.9);
-        return Schedule.quiet(seed, members).load(load).alsoFaults(faults);
+        return Schedule.quiet(seed, members).load(load).withExtraFaults(faults);
     }
 }

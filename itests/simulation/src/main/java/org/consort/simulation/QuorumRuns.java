@@ -99,19 +99,19 @@ public enum QuorumRuns implements Runs {
 
         /** On the ring, any reported stall is accepted. The ring's own runs check this more strictly. */
         private static final ClusterSim.Plan BOTH = plan(
-                left -> left.stream().noneMatch(QuorumRuns::isOnQuorum) || SURVIVAL.mayStandStill(left),
+                left -> left.stream().noneMatch(QuorumRuns::isOnQuorum) || SURVIVAL.mayStall(left),
                 new RingFactory(),
                 new QuorumFactory());
 
         static final SimulationLevel PROTOCOLS = new SimulationLevel.Whole(BOTH);
         static final SimulationLevel TRANSPORTS =
-                new SimulationLevel.Whole(BOTH.alsoOver(TransportMigrationSchedules.OTHER));
+                new SimulationLevel.Whole(BOTH.withExtraTransport(TransportMigrationSchedules.OTHER));
         static final SimulationLevel GUARDED = new SimulationLevel.Whole(
-                BOTH.alsoOver(TransportMigrationSchedules.OTHER).with(SecurityChangeSchedules.settings()));
+                BOTH.withExtraTransport(TransportMigrationSchedules.OTHER).with(SecurityChangeSchedules.settings()));
 
         /** Whole nodes that begin on the quorum protocol, and may continue on the ring. */
         static final SimulationLevel FORCED = new SimulationLevel.Whole(plan(
-                left -> left.stream().noneMatch(QuorumRuns::isOnQuorum) || SURVIVAL.mayStandStill(left),
+                left -> left.stream().noneMatch(QuorumRuns::isOnQuorum) || SURVIVAL.mayStall(left),
                 new QuorumFactory(),
                 new RingFactory()));
 
@@ -126,7 +126,7 @@ public enum QuorumRuns implements Runs {
         static final SimulationLevel DURABLE = new SimulationLevel.Whole(KEPT);
         static final SimulationLevel DURABLE_SEEDS = new SimulationLevel.Whole(KEPT.with(SeedLists.PARTIAL));
         static final SimulationLevel DURABLE_TRANSPORTS =
-                new SimulationLevel.Whole(KEPT.alsoOver(TransportMigrationSchedules.OTHER));
+                new SimulationLevel.Whole(KEPT.withExtraTransport(TransportMigrationSchedules.OTHER));
 
         static final SimulationLevel CONTRADICTORY_SEEDS = new SimulationLevel.Whole(
                 plan(left -> false, new QuorumFactory()).with(SeedLists.CONTRADICTORY));
@@ -211,7 +211,7 @@ public enum QuorumRuns implements Runs {
                     new ProtocolStack(random.chance(0.6) ? QuorumFactory.TYPE : RingFactory.TYPE, Map.of());
             changes.add(new Schedule.Timed(random.between(0, schedule.load().millis()), new Fault.Restack(who, stack)));
         }
-        return schedule.alsoFaults(changes);
+        return schedule.withExtraFaults(changes);
     }
 
     private static Schedule forced(Schedule schedule, List<ProtocolStack> to) {
@@ -224,7 +224,7 @@ public enum QuorumRuns implements Runs {
             forces.add(
                     new Schedule.Timed(random.between(0, schedule.load().millis()), new Fault.Force(who, stack, how)));
         }
-        return schedule.alsoFaults(forces);
+        return schedule.withExtraFaults(forces);
     }
 
     private static boolean isOnQuorum(SurvivalPolicy.Left member) {

@@ -73,7 +73,7 @@ public enum RingRuns implements Runs {
 
         static final SimulationLevel TRANSPORTS =
                 new SimulationLevel.Whole(plan(new ConsistencyChecker.Factory(), new ControlFactory())
-                        .alsoOver(TransportMigrationSchedules.OTHER));
+                        .withExtraTransport(TransportMigrationSchedules.OTHER));
 
         static final SimulationLevel PARTIAL_SEEDS = new SimulationLevel.Whole(
                 plan(new ConsistencyChecker.Factory(), new ControlFactory()).with(SeedLists.PARTIAL));
@@ -87,11 +87,11 @@ public enum RingRuns implements Runs {
          * contact. It does not if one of them died before it had accepted that ring.
          */
         private static boolean mayBlock(List<SurvivalPolicy.Left> left) {
-            return new ByContact().mayStandStill(left)
+            return new ByContact().mayStall(left)
                     || left.stream()
                             .allMatch(
                                     member -> "true".equals(member.statistics().get("ring.bypassed.self"))
-                                            && member.seenOff().size() + left.size()
+                                            && member.diedInContact().size() + left.size()
                                                     < member.view().size());
         }
 
@@ -161,7 +161,7 @@ public enum RingRuns implements Runs {
             ProtocolStack stack = new ProtocolStack(RingFactory.TYPE, settings(random, schedule.policy()));
             changes.add(new Schedule.Timed(at, new Fault.Restack(who, stack)));
         }
-        return schedule.alsoFaults(changes);
+        return schedule.withExtraFaults(changes);
     }
 
     private static Schedule replaced(long seed) {

@@ -35,7 +35,7 @@ final class TransportMigrationSchedules {
                 stale.add(new Schedule.Timed(at, new Fault.StaleEvidence(change.who(), whom)));
             }
         }
-        return schedule.faults(faults.toArray(new Schedule.Timed[0])).alsoFaults(stale);
+        return schedule.faults(faults.toArray(new Schedule.Timed[0])).withExtraFaults(stale);
     }
 
     private static ProtocolStack over(Fault.Restack change, SeededRandom random) {
@@ -54,6 +54,6 @@ final class TransportMigrationSchedules {
                     : Math.max(0, random.pick(schedule.faults()).atMillis() - random.between(0, 60));
             moves.add(new Schedule.Timed(at, new Fault.Restack(who, new ProtocolStack(protocol, settings))));
         }
-        return in(schedule.alsoFaults(moves));
+        return in(schedule.withExtraFaults(moves));
     }
 }

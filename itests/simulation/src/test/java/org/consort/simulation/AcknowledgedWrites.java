@@ -61,7 +61,7 @@ final class AcknowledgedWrites {
             all.putAll(written);
             long index = done.receipt().index();
             shared.order.ordered(new Operation(name, release.called, shared.now(), index, true, read, all));
-            shared.order.told(name, index);
+            shared.order.observedIndex(name, index);
         }
     }
 

@@ -134,7 +134,7 @@ final class CollectivesWorkload implements Application {
     }
 
     @Override
-    public boolean isAtRest() {
+    public boolean isQuiescent() {
         return completed >= goal;
     }
 
@@ -147,7 +147,7 @@ final class CollectivesWorkload implements Application {
     Optional<String> violation() {
         return violations.stream()
                 .findFirst()
-                .or(() -> isAtRest()
+                .or(() -> isQuiescent()
                         ? Optional.empty()
                         : Optional.of("Termination: " + completed + " of " + goal + " operations"));
     }

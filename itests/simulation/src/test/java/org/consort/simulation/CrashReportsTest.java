@@ -122,7 +122,7 @@ class CrashReportsTest {
     private static Schedule schedule(long seed, int members, List<Schedule.Timed> faults) {
         return Schedule.quiet(seed, members)
                 .load(new Schedule.Load(10_000, 20_000, 100, 1))
-                .alsoFaults(faults);
+                .withExtraFaults(faults);
     }
 
     private static void continues(Function<Schedule, SimResult> runs, String who, Schedule schedule) {

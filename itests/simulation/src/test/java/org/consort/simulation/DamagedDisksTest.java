@@ -91,7 +91,7 @@ class DamagedDisksTest {
                 .policy(View.Policy.STATIC)
                 .settings(Map.of("storage", "durable", "election.timeout.ms", "150"))
                 .load(new Schedule.Load(OUTAGE_MILLIS, 10_000_000, 10, 1))
-                .alsoFaults(faults(nodes, damaged, random));
+                .withExtraFaults(faults(nodes, damaged, random));
         ClusterSim.Plan plan = new ClusterSim.Plan(
                 List.of(new QuorumFactory()),
                 List.of(new DatabaseFactory()),
@@ -166,11 +166,11 @@ class DamagedDisksTest {
         /** The simulator's own checkers assume honest disks. Only its verdict that all nodes have come to rest with equal states applies. */
         Ending check(SimResult result) {
             String run = "seed " + result.schedule().seed() + ": ";
-            List<Event.Stood> nodes = result.history().all(Event.Stood.class);
+            List<Event.FinalState> nodes = result.history().all(Event.FinalState.class);
             assertEquals(
                     processes.size(),
                     nodes.stream()
-                            .filter(node -> node.rest() == Event.Rest.SETTLED)
+                            .filter(node -> node.status() == Event.Status.SETTLED)
                             .count(),
                     () -> run + result.violation() + nodes.stream().findFirst());
             assertTrue(acknowledged.size() > 1, run + "hardly anything was written");

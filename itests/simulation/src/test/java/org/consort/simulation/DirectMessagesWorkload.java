@@ -155,7 +155,7 @@ final class DirectMessagesWorkload implements Application {
     }
 
     @Override
-    public boolean isAtRest() {
+    public boolean isQuiescent() {
         return calls.stream().noneMatch(DirectMessagesWorkload::hangs);
     }
 

@@ -197,7 +197,7 @@ class DurableToMemoryTest {
     /** Checks that a restart lost only what it may lose. */
     private static Restart restart(History history) {
         // The simulator stops recording when a group is founded again.
-        if (history.all(Event.Stood.class).isEmpty()) {
+        if (history.all(Event.FinalState.class).isEmpty()) {
             return Restart.EMPTY;
         }
         Optional<View> forced = history.all(Event.Began.class).stream()
@@ -226,7 +226,7 @@ class DurableToMemoryTest {
                 .policy(seed % 3 == 0 ? View.Policy.STATIC : View.Policy.MAJORITY)
                 .settings(DURABLE.settings())
                 .load(new Schedule.Load(3_000, 10_000, 100, 1))
-                .alsoFaults(faults);
+                .withExtraFaults(faults);
         SimResult result = ClusterSim.runOnce(PLAN, schedule, Trace.last(120), application);
         result.orThrow("DurableToMemoryTest, seed " + seed);
         return result.history();

@@ -82,7 +82,7 @@ final class EquilibriumClient {
     private <T> void subscribe(Agreement<T> agreement) {
         var unused = agreement.onSettled(
                 EPSILON,
-                now -> all.settledValuesAgree.heard(
+                now -> all.settledValuesAgree.observed(
                         name, agreement.name(), now.settled().orElseThrow(), now.value()));
     }
 

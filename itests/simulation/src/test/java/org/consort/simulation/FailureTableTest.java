@@ -96,7 +96,7 @@ class FailureTableTest {
                 Schedule.quiet(1, members).faults(new Schedule.Timed(300, new Fault.KillAll(true, 50))));
 
         result.orThrow("FailureTableTest");
-        assertEquals(members, result.history().all(Event.Stood.class).size());
+        assertEquals(members, result.history().all(Event.FinalState.class).size());
     }
 
     /** The numbers in the row for a group of this size. */
@@ -127,7 +127,7 @@ class FailureTableTest {
         }
         Schedule.Load load = new Schedule.Load(5_000 + failing * how.apartMillis, 20_000, 100, 1);
 
-        SimResult result = stack.apply(quiet.load(load).alsoFaults(faults));
+        SimResult result = stack.apply(quiet.load(load).withExtraFaults(faults));
 
         result.orThrow("FailureTableTest");
         // Each active member submits 50 messages a second. The nodes return only after the last submission.

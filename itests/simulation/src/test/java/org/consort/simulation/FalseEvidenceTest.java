@@ -39,8 +39,8 @@ class FalseEvidenceTest {
         result.orThrow("FalseEvidenceTest");
         assertEquals(
                 nodes,
-                result.history().all(Event.Stood.class).stream()
-                        .filter(end -> end.rest() == Event.Rest.SETTLED)
+                result.history().all(Event.FinalState.class).stream()
+                        .filter(end -> end.status() == Event.Status.SETTLED)
                         .count());
     }
 }

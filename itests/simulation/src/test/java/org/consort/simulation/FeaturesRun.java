@@ -89,7 +89,7 @@ final class FeaturesRun extends WrappedFactory implements Application {
     }
 
     @Override
-    public boolean isAtRest() {
+    public boolean isQuiescent() {
         unrest = nodes.values().stream().flatMap(node -> unrest(node).stream()).findFirst();
         if (unrest.isPresent() || checker.violation().isPresent()) {
             return checker.violation().isPresent();

@@ -142,7 +142,7 @@ class FeaturesTest {
         return Schedule.quiet(seed, FeaturesRun.NODES)
                 .settings(isDurable(seed) ? Map.of("storage", "durable") : Map.of())
                 .load(new Schedule.Load(MILLIS, 500_000, 100, 1))
-                .alsoFaults(faults);
+                .withExtraFaults(faults);
     }
 
     /** All nodes stop. The first seed, which is the likely founder, may have missed the last deployments, or lose its disk. */

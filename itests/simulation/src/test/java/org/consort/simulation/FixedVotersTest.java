@@ -491,7 +491,7 @@ class FixedVotersTest {
 
         void run() {
             Schedule whole =
-                    schedule.load(new Schedule.Load(nowMillis, 60_000, 600, 1)).alsoFaults(faults);
+                    schedule.load(new Schedule.Load(nowMillis, 60_000, 600, 1)).withExtraFaults(faults);
             SimResult result = ClusterSim.runOnce(PLAN, whole, Trace.none(), this);
             assertEquals(List.of(), problems, "seed " + schedule.seed());
             result.orThrow("FixedVotersTest");

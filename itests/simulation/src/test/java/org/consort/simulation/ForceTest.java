@@ -96,8 +96,10 @@ class ForceTest {
             assertTrue(!forced(result).isEmpty(), "nothing was forced, seed " + seed);
             keepsAllThatTheReachableHad(result, Set.of("d", "e"));
             assertTrue(Set.of("d", "e").contains(firstToFollow(result)), "the other waits for the dead, seed " + seed);
-            List<Event.Stood> stood = result.history().all(Event.Stood.class);
-            assertTrue(stood.stream().allMatch(s -> s.rest() == Event.Rest.SETTLED), stood + ", seed " + seed);
+            List<Event.FinalState> finalState = result.history().all(Event.FinalState.class);
+            assertTrue(
+                    finalState.stream().allMatch(s -> s.status() == Event.Status.SETTLED),
+                    finalState + ", seed " + seed);
         }
     }
 
@@ -247,8 +249,10 @@ class ForceTest {
             SimResult result =
                     QuorumRuns.kept(Schedule.quiet(seed, 4).load(LOAD).faults(faults.toArray(new Schedule.Timed[0])));
             result.orThrow("ForceTest with logs on disk on two sides, seed " + seed);
-            List<Event.Stood> stood = result.history().all(Event.Stood.class);
-            assertTrue(stood.stream().allMatch(s -> s.rest() == Event.Rest.SETTLED), stood + ", seed " + seed);
+            List<Event.FinalState> finalState = result.history().all(Event.FinalState.class);
+            assertTrue(
+                    finalState.stream().allMatch(s -> s.status() == Event.Status.SETTLED),
+                    finalState + ", seed " + seed);
         }
     }
 

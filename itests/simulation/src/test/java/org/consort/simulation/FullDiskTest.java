@@ -25,9 +25,9 @@ class FullDiskTest {
 
         result.orThrow("FullDiskTest");
         assertEquals(
-                List.of(Event.Rest.SETTLED, Event.Rest.SETTLED, Event.Rest.SETTLED),
-                result.history().all(Event.Stood.class).stream()
-                        .map(Event.Stood::rest)
+                List.of(Event.Status.SETTLED, Event.Status.SETTLED, Event.Status.SETTLED),
+                result.history().all(Event.FinalState.class).stream()
+                        .map(Event.FinalState::status)
                         .toList());
     }
 }

@@ -41,17 +41,17 @@ class GracefulLeaveTest {
                 .toList();
         Schedule schedule = Schedule.quiet(seed, 40)
                 .load(new Schedule.Load(300, 100_000, 100, 1))
-                .alsoFaults(leavers.stream()
+                .withExtraFaults(leavers.stream()
                         .map(name -> new Schedule.Timed(100, new Fault.Leave(name)))
                         .toList());
 
         SimResult result = QuorumRuns.whole(schedule);
 
         result.orThrow("seed " + seed);
-        List<Event.Stood> others = result.history().all(Event.Stood.class);
+        List<Event.FinalState> others = result.history().all(Event.FinalState.class);
         assertEquals(20, others.size());
-        for (Event.Stood other : others) {
-            assertEquals(Event.Rest.SETTLED, other.rest(), other.how());
+        for (Event.FinalState other : others) {
+            assertEquals(Event.Status.SETTLED, other.status(), other.how());
             assertEquals(20, lastView(result, other.at().name()).size());
         }
     }

@@ -101,7 +101,7 @@ class HealedPartitionTest {
             }
             Schedule schedule = Schedule.quiet(seed, 5)
                     .load(new Schedule.Load(10_000, 20_000, 100, 1))
-                    .alsoFaults(cuts);
+                    .withExtraFaults(cuts);
 
             SimResult result = RingRuns.whole(schedule);
 
@@ -139,8 +139,9 @@ class HealedPartitionTest {
         long at = HEALED_MILLIS + millisAfterwards;
         Schedule schedule = Schedule.quiet(seed, members)
                 .load(new Schedule.Load(10_000, 20_000, 100, 1))
-                .alsoFaults(cuts)
-                .alsoFaults(List.of(new Schedule.Timed(at, new Fault.Kill(lost, true, Fault.DiskFate.KEPT, 60_000))));
+                .withExtraFaults(cuts)
+                .withExtraFaults(
+                        List.of(new Schedule.Timed(at, new Fault.Kill(lost, true, Fault.DiskFate.KEPT, 60_000))));
 
         SimResult result = RingRuns.whole(schedule);
 

@@ -113,7 +113,7 @@ class JoinThrottleTest {
             String who = RandomSchedules.name((int) ((seed - 1) % 4));
             Fault fault = seed % 3 == 0 ? new Fault.Pause(who, 700) : new Fault.Crash(who, seed % 3 == 2, -1);
             Schedule.Timed timed = new Schedule.Timed(500 + seed * 137 % 1_500, fault);
-            isAdmittedUnderLoad(protocol, schedule(seed).alsoFaults(List.of(timed)), LOWEST);
+            isAdmittedUnderLoad(protocol, schedule(seed).withExtraFaults(List.of(timed)), LOWEST);
         }
     }
 

@@ -60,7 +60,7 @@ class LastMemberTest {
         }
         Schedule schedule = Schedule.quiet(seed, members)
                 .load(new Schedule.Load(12_000, 20_000, 100, 1))
-                .alsoFaults(faults);
+                .withExtraFaults(faults);
 
         SimResult result = RingRuns.whole(schedule);
 

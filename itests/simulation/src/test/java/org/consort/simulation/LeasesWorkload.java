@@ -115,7 +115,7 @@ final class LeasesWorkload implements Application {
     }
 
     @Override
-    public boolean isAtRest() {
+    public boolean isQuiescent() {
         return terms.size() >= goal || claimsLeft <= 0;
     }
 

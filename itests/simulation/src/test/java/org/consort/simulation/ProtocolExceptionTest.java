@@ -189,7 +189,7 @@ class ProtocolExceptionTest {
                     .policy(View.Policy.MAJORITY)
                     .settings(seed % 2 == 0 ? SOUND.settings() : Map.of())
                     .load(new Schedule.Load(3_000, 10_000, 100, 1))
-                    .alsoFaults(faults);
+                    .withExtraFaults(faults);
             SimResult result = ClusterSim.runOnce(plan, schedule, Trace.last(120), this);
             result.orThrow("ProtocolExceptionTest, seed " + seed);
 
@@ -206,7 +206,7 @@ class ProtocolExceptionTest {
 
         /** The simulator's own rules allow losses after a forced change. */
         private void assertNothingIsLost(History history) {
-            assertFalse(history.all(Event.Stood.class).isEmpty(), "the group was founded again, seed " + seed);
+            assertFalse(history.all(Event.FinalState.class).isEmpty(), "the group was founded again, seed " + seed);
             long acknowledged = 0;
             Set<Long> lines = new HashSet<>();
             for (Event event : history.events()) {

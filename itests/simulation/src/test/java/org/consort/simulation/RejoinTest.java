@@ -64,9 +64,9 @@ class RejoinTest {
     }
 
     static List<Application> settled(ControlWorkload control, SimResult result) {
-        Set<MemberId> settled = result.history().all(Event.Stood.class).stream()
-                .filter(stood -> stood.rest() == Event.Rest.SETTLED)
-                .map(Event.Stood::at)
+        Set<MemberId> settled = result.history().all(Event.FinalState.class).stream()
+                .filter(finalState -> finalState.status() == Event.Status.SETTLED)
+                .map(Event.FinalState::at)
                 .collect(Collectors.toSet());
         return control.applications.stream()
                 .filter(one -> one.group.state() == Group.State.ACTIVE)

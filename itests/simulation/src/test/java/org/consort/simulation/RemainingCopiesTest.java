@@ -56,17 +56,17 @@ class RemainingCopiesTest {
         List<Schedule.Timed> faults = kill(Set.of("b", "c"), true, Fault.DiskFate.EMPTIED);
         faults.add(new Schedule.Timed(200, new Fault.Split(Set.of("a"), 1_500)));
         for (long seed = 1; seed <= SEEDS; seed++) {
-            List<Event.Stood> stood = run(RingRuns::whole, schedule(seed, 3, faults));
-            assertTrue(stood.stream().allMatch(one -> one.rest() == Event.Rest.BLOCKED), stood::toString);
-            assertTrue(stood.get(0).how().contains("b, c returned without files"), stood::toString);
+            List<Event.FinalState> finalState = run(RingRuns::whole, schedule(seed, 3, faults));
+            assertTrue(finalState.stream().allMatch(one -> one.status() == Event.Status.BLOCKED), finalState::toString);
+            assertTrue(finalState.get(0).how().contains("b, c returned without files"), finalState::toString);
         }
     }
 
     private static void assertComplete(Function<Schedule, SimResult> runs, int members, List<Schedule.Timed> faults) {
         for (long seed = 1; seed <= SEEDS; seed++) {
-            List<Event.Stood> stood = run(runs, schedule(seed, members, faults));
-            assertEquals(members, stood.size());
-            assertTrue(stood.stream().allMatch(one -> one.rest() == Event.Rest.SETTLED), stood::toString);
+            List<Event.FinalState> finalState = run(runs, schedule(seed, members, faults));
+            assertEquals(members, finalState.size());
+            assertTrue(finalState.stream().allMatch(one -> one.status() == Event.Status.SETTLED), finalState::toString);
         }
     }
 
@@ -80,22 +80,22 @@ class RemainingCopiesTest {
     private static Schedule schedule(long seed, int members, List<Schedule.Timed> faults) {
         return Schedule.quiet(seed, members)
                 .load(new Schedule.Load(8_000, 20_000, 100, 1))
-                .alsoFaults(faults);
+                .withExtraFaults(faults);
     }
 
     /** Returns how the nodes are in the end. */
-    private static List<Event.Stood> run(Function<Schedule, SimResult> runs, Schedule schedule) {
+    private static List<Event.FinalState> run(Function<Schedule, SimResult> runs, Schedule schedule) {
         SimResult result = runs.apply(schedule);
 
         result.orThrow("seed " + schedule.seed());
-        List<Event.Stood> stood = result.history().all(Event.Stood.class);
+        List<Event.FinalState> finalState = result.history().all(Event.FinalState.class);
         // If the group had been founded again, none would have been there from the beginning.
         Set<MemberId> first = result.history().all(Event.Began.class).stream()
                 .filter(began -> began.view().number() <= schedule.members())
                 .map(Event.Began::at)
                 .collect(Collectors.toSet());
-        assertTrue(stood.stream().anyMatch(one -> first.contains(one.at())), stood::toString);
-        return stood;
+        assertTrue(finalState.stream().anyMatch(one -> first.contains(one.at())), finalState::toString);
+        return finalState;
     }
 
     private static Set<String> names(int from, int to) {

@@ -90,7 +90,7 @@ class RepeatedCallsTest {
                 var unused = services.invoke(new JsonCall("counter", "increment", List.of(), "id" + id))
                         .thenAccept(result -> results.computeIfAbsent(id, first -> new HashSet<>())
                                 .add(result));
-                if (!isAtRest()) {
+                if (!isQuiescent()) {
                     callLater(process, services);
                 }
             });
@@ -102,7 +102,7 @@ class RepeatedCallsTest {
         }
 
         @Override
-        public boolean isAtRest() {
+        public boolean isQuiescent() {
             return isHealed && results.size() == CALLS;
         }
     }

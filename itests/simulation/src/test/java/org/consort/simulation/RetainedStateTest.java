@@ -116,18 +116,18 @@ class RetainedStateTest {
         // The slower the network, the longer only one member has the state.
         NetworkConditions slow = new NetworkConditions(10_000_000, 20_000_000, 0, 0, 1 << 20);
         Schedule.Load load = new Schedule.Load(8_000, 20_000, 100, 1);
-        Schedule schedule =
-                new Schedule(seed, members, quiet.policy(), quiet.settings(), slow, load, List.of()).alsoFaults(faults);
+        Schedule schedule = new Schedule(seed, members, quiet.policy(), quiet.settings(), slow, load, List.of())
+                .withExtraFaults(faults);
 
         SimResult result = runs.apply(schedule);
 
         result.orThrow("seed " + seed + ", " + faults);
         // If the group is founded again, nothing of this is recorded.
-        List<Event.Stood> stood = result.history().all(Event.Stood.class);
+        List<Event.FinalState> finalState = result.history().all(Event.FinalState.class);
         boolean hasOnlyOneHadIt =
                 members == 1 && result.history().all(Event.Adopted.class).isEmpty();
-        assertTrue(!stood.isEmpty() || hasOnlyOneHadIt, () -> "the state was lost: " + faults);
-        assertTrue(stood.stream().allMatch(one -> one.rest() == Event.Rest.SETTLED), stood::toString);
+        assertTrue(!finalState.isEmpty() || hasOnlyOneHadIt, () -> "the state was lost: " + faults);
+        assertTrue(finalState.stream().allMatch(one -> one.status() == Event.Status.SETTLED), finalState::toString);
         return result;
     }
 }

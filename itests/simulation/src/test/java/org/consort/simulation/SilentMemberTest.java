@@ -154,7 +154,7 @@ class SilentMemberTest {
         long loadMillis = start + millis + REJOIN_MILLIS;
         Schedule schedule = Schedule.quiet(seed, victims.members())
                 .load(new Schedule.Load(loadMillis, 25_000, isSaturated(seed) ? 8_000 : 100, 1, 25_000))
-                .alsoFaults(names.stream()
+                .withExtraFaults(names.stream()
                         .filter(name -> !others.contains(name))
                         .flatMap(victim -> failure.of(victim, others, millis))
                         .map(fault -> new Schedule.Timed(start, fault))

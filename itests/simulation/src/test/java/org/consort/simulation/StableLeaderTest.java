@@ -35,7 +35,7 @@ class StableLeaderTest {
             }
         }
 
-        assertEquals(0, elections(Stack.QUORUM, load(4_000, 100).alsoFaults(faults)));
+        assertEquals(0, elections(Stack.QUORUM, load(4_000, 100).withExtraFaults(faults)));
     }
 
     @ParameterizedTest
@@ -55,7 +55,7 @@ class StableLeaderTest {
     void members_with_slow_disks_elect_a_leader_and_keep_it() {
         Schedule schedule = load(8_000, 100)
                 .faults(new Schedule.Timed(1_000, new Fault.Pause("a", 1_500)))
-                .alsoFaults(everywhere(NAMES.stream().map(name -> new Fault.DiskSlow(name, 200_000, 8_000))));
+                .withExtraFaults(everywhere(NAMES.stream().map(name -> new Fault.DiskSlow(name, 200_000, 8_000))));
 
         long elections = elections(Stack.DURABLE_QUORUM, schedule);
 
@@ -67,7 +67,7 @@ class StableLeaderTest {
     void large_blocks_at_8_mbit_s_cause_few_elections() {
         Schedule schedule = Schedule.quiet(SEED, 3)
                 .load(new Schedule.Load(20_000, 600_000, 1 << 18, 1))
-                .alsoFaults(everywhere(NAMES.stream().map(name -> new Fault.Throttle(name, 1_000_000, 30_000))));
+                .withExtraFaults(everywhere(NAMES.stream().map(name -> new Fault.Throttle(name, 1_000_000, 30_000))));
 
         long elections = elections(Stack.QUORUM, schedule);
 

@@ -76,7 +76,8 @@ class StackChangeTest {
     @Test
     void a_concurrent_change_of_the_protocol_does_not_undo_a_migration() {
         String target = TransportMigrationSchedules.OTHER;
-        ClusterSim.Plan plan = new ClusterSim.Plan(List.of(new RingFactory()), List.of(), Map.of()).alsoOver(target);
+        ClusterSim.Plan plan =
+                new ClusterSim.Plan(List.of(new RingFactory()), List.of(), Map.of()).withExtraTransport(target);
         for (int delay = 1; delay < 40; delay++) {
             // With this seed, every node has both transports.
             Schedule schedule = Schedule.quiet(5, 3)

@@ -68,7 +68,7 @@ class AcknowledgedSurvivesTest {
     private static boolean isCaught(History history, long submissions) {
         history.add(new Event.Adopted(C, submissions, submissions));
         history.add(new Event.Began(C, view(2, 3, C)));
-        history.add(new Event.Stood(C, Event.Rest.SETTLED, ""));
+        history.add(new Event.FinalState(C, Event.Status.SETTLED, ""));
         return new AcknowledgedSurvives().violation(history).isPresent();
     }
 

@@ -85,7 +85,7 @@ class MemoryOrderTest {
 
     @Test
     void a_session_that_was_told_of_an_entry_sees_it() {
-        order.told("a", 20);
+        order.observedIndex("a", 20);
         read("a", "x", 1);
         caught("went back in time");
     }

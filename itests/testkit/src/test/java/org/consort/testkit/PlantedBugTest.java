@@ -135,12 +135,12 @@ class PlantedBugTest {
         ProtocolSim sim = new ProtocolSim(new SequencerFactory(Bug.NONE), Schedule.quiet(3, 3), Trace.none());
         sim.start();
         until(sim, 100);
-        sim.strike(new Fault.Split(Set.of("c"), 2_000));
+        sim.inject(new Fault.Split(Set.of("c"), 2_000));
         until(sim, 900);
         sim.submit("a", Delivery.ATOMIC);
         until(sim, 1_000);
-        sim.strike(new Fault.Crash("a", true, -1));
-        sim.strike(new Fault.Crash("b", true, -1));
+        sim.inject(new Fault.Crash("a", true, -1));
+        sim.inject(new Fault.Crash("b", true, -1));
         assertEquals(Optional.empty(), sim.result().violation());
     }
 

@@ -92,8 +92,8 @@ class PlantedHistoryTest {
     void liveness_catches_a_member_that_does_not_come_to_rest() {
         caught(
                 new Liveness(),
-                event -> event instanceof Event.Stood s
-                        ? new Event.Stood(s.at(), Event.Rest.RESTLESS, "in another view")
+                event -> event instanceof Event.FinalState s
+                        ? new Event.FinalState(s.at(), Event.Status.UNSETTLED, "in another view")
                         : event);
     }
 

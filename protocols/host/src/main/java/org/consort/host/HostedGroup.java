@@ -195,7 +195,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     }
 
     @Override
-    public void began(LocalMember begun) {
+    public void memberCreated(LocalMember begun) {
         local = begun;
         if (host.environment().mayBlock()) {
             checkForHang(begun, hangs);

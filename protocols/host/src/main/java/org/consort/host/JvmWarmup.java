@@ -205,8 +205,8 @@ final class JvmWarmup {
     }
 
     /** Runs until every live member has delivered something in this phase, or the limit of steps is reached. */
-    private void runUntil(int act) {
-        for (int step = 0; step < STEPS_LIMIT && !isOver(act); step++) {
+    private void runUntil(int phase) {
+        for (int step = 0; step < STEPS_LIMIT && !isOver(phase); step++) {
             now += STEP_NANOS;
             for (WarmupMember member : warmupMembers) {
                 if (member.index != dead) {
@@ -223,10 +223,10 @@ final class JvmWarmup {
         }
     }
 
-    private boolean isOver(int act) {
+    private boolean isOver(int phase) {
         boolean over = true;
         for (WarmupMember member : warmupMembers) {
-            int wanted = MEMBERS - (act == MEMBERS ? 1 : 0);
+            int wanted = MEMBERS - (phase == MEMBERS ? 1 : 0);
             over &= member.index == dead || member.delivered >= wanted;
         }
         return over;

@@ -48,7 +48,7 @@ class QuorumContractTest extends ProtocolContract {
     }
 
     @Override
-    protected int misled() {
+    protected int falseEvidenceGroupSize() {
         return 2;
     }
 

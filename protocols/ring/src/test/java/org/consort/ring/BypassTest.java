@@ -39,7 +39,7 @@ class BypassTest {
         ProtocolSim sim = started(idle(3));
         String other = paused.equals("a") ? "c" : "a";
         SubmissionTag itsOwn = sim.submit(paused, Delivery.ATOMIC);
-        sim.strike(new Fault.Pause(paused, 1_000));
+        sim.inject(new Fault.Pause(paused, 1_000));
 
         SubmissionTag missed = sim.submit(other, Delivery.ATOMIC);
 
@@ -60,7 +60,7 @@ class BypassTest {
         run(sim, 200);
         Map<String, Long> sends = sim.sends();
 
-        sim.strike(new Fault.Pause("c", 1_000));
+        sim.inject(new Fault.Pause("c", 1_000));
         run(sim, 2_000);
 
         assertEquals(sends, sim.sends());
@@ -83,8 +83,8 @@ class BypassTest {
         SubmissionTag missed = sim.submit("a", Delivery.ATOMIC);
         assertTrue(delivers(sim, "a", missed, 100));
 
-        sim.strike(new Fault.Pause("a", 5_000));
-        sim.strike(new Fault.Pause("b", 5_000));
+        sim.inject(new Fault.Pause("a", 5_000));
+        sim.inject(new Fault.Pause("b", 5_000));
         SubmissionTag later = sim.submit("c", Delivery.ATOMIC);
 
         assertFalse(delivers(sim, "c", later, 500), "c and d are not a majority");
@@ -96,13 +96,13 @@ class BypassTest {
     void a_bypassed_member_does_not_continue_alone() {
         ProtocolSim sim = bypassing("c", idle(3), 500);
         // It has entered the ring that bypasses it, but stays outside.
-        sim.strike(new Fault.Cut("a", "c", 2_000));
+        sim.inject(new Fault.Cut("a", "c", 2_000));
         run(sim, 1_000);
-        sim.strike(new Fault.Cut("b", "c", 1_000));
+        sim.inject(new Fault.Cut("b", "c", 1_000));
         assertTrue(delivers(sim, "a", sim.submit("a", Delivery.ATOMIC), 100));
 
-        sim.strike(new Fault.Crash("a", true, -1));
-        sim.strike(new Fault.Crash("b", true, -1));
+        sim.inject(new Fault.Crash("a", true, -1));
+        sim.inject(new Fault.Crash("b", true, -1));
         run(sim, 3_000);
 
         assertEquals(3, sim.view("c").orElseThrow().size());
@@ -115,8 +115,8 @@ class BypassTest {
         ProtocolSim sim = bypassing("c", idle(3), 500);
         run(sim, 1_000);
 
-        sim.strike(new Fault.Crash("a", true, -1));
-        sim.strike(new Fault.Crash("b", true, -1));
+        sim.inject(new Fault.Crash("a", true, -1));
+        sim.inject(new Fault.Crash("b", true, -1));
 
         assertTrue(delivers(sim, "c", sim.submit("c", Delivery.ATOMIC), 1_000));
         passes(sim);
@@ -145,7 +145,7 @@ class BypassTest {
         ProtocolSim sim = bypassing("c", idle(3), 300);
 
         for (long millis = 0; millis < 20_000 && sim.view("a").orElseThrow().number() == 1; millis += lateMillis + 20) {
-            sim.strike(new Fault.Pause("c", lateMillis));
+            sim.inject(new Fault.Pause("c", lateMillis));
             run(sim, lateMillis + 20);
         }
 
@@ -156,11 +156,11 @@ class BypassTest {
     @Test
     void a_joiner_that_never_enters_the_view_is_excluded_although_it_is_bypassed() {
         ProtocolSim sim = started(idle(3));
-        sim.strike(new Fault.Join("d"));
+        sim.inject(new Fault.Join("d"));
         while (sim.view("a").orElseThrow().size() == 3) {
             sim.clock().runUntil(sim.clock().nowNanos() + VirtualClock.MILLI / 20);
         }
-        sim.strike(new Fault.Pause("d", 20_000));
+        sim.inject(new Fault.Pause("d", 20_000));
         assertTrue(delivers(sim, "a", sim.submit("a", Delivery.ATOMIC), BYPASS_MILLIS));
         assertTrue(sim.view("d").isEmpty());
 
@@ -174,7 +174,7 @@ class BypassTest {
     void a_member_that_has_taken_part_stays_until_it_is_suspected() {
         ProtocolSim sim = started(idle(5));
         assertTrue(delivers(sim, "a", sim.submit("a", Delivery.ATOMIC), 100));
-        sim.strike(new Fault.Pause("c", 10_000));
+        sim.inject(new Fault.Pause("c", 10_000));
         sim.submit("a", Delivery.ATOMIC);
 
         run(sim, 11_000);
@@ -186,7 +186,7 @@ class BypassTest {
     @Test
     void no_request_for_the_backlog_makes_a_block_stable() {
         ProtocolSim sim = bypassing("c", idle(3), 1_000);
-        sim.strike(new Fault.Pause("b", 500));
+        sim.inject(new Fault.Pause("b", 500));
         SubmissionTag unstable = sim.submit("a", Delivery.ATOMIC);
         run(sim, 20);
 
@@ -211,7 +211,7 @@ class BypassTest {
     @MethodSource("withoutBypass")
     void the_ring_waits_if_a_block_would_have_too_few_copies(Schedule schedule) {
         ProtocolSim sim = started(schedule);
-        sim.strike(new Fault.Pause("b", 1_000));
+        sim.inject(new Fault.Pause("b", 1_000));
 
         assertFalse(delivers(sim, "a", sim.submit("a", Delivery.ATOMIC), 900));
         passes(sim);
@@ -230,7 +230,7 @@ class BypassTest {
 
     private static ProtocolSim bypassing(String paused, Schedule schedule, long pauseMillis) {
         ProtocolSim sim = started(schedule);
-        sim.strike(new Fault.Pause(paused, pauseMillis));
+        sim.inject(new Fault.Pause(paused, pauseMillis));
         assertTrue(delivers(sim, "a", sim.submit("a", Delivery.ATOMIC), BYPASS_MILLIS));
         return sim;
     }

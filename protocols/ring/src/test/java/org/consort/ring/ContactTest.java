@@ -30,19 +30,19 @@ class ContactTest {
         run(sim, 60);
         apart(sim, "c", "d");
         apart(sim, "c", "e");
-        sim.strike(new Fault.Cut("a", "d", 60));
-        sim.strike(new Fault.Cut("b", "d", 60));
-        sim.strike(new Fault.Cut("a", "e", 200));
-        sim.strike(new Fault.FalseSuspicion("a", "d", 1_000));
-        sim.strike(new Fault.FalseSuspicion("a", "e", 1_000));
+        sim.inject(new Fault.Cut("a", "d", 60));
+        sim.inject(new Fault.Cut("b", "d", 60));
+        sim.inject(new Fault.Cut("a", "e", 200));
+        sim.inject(new Fault.FalseSuspicion("a", "d", 1_000));
+        sim.inject(new Fault.FalseSuspicion("a", "e", 1_000));
         untilView(sim, "a", 2);
         untilView(sim, "b", 2);
         untilView(sim, "c", 2);
         assertEquals(3, sim.view("c").orElseThrow().size());
-        sim.strike(new Fault.FalseSuspicion("e", "a", 1_000));
-        sim.strike(new Fault.Crash("b", true, -1));
+        sim.inject(new Fault.FalseSuspicion("e", "a", 1_000));
+        sim.inject(new Fault.Crash("b", true, -1));
         run(sim, 40);
-        sim.strike(new Fault.Crash("a", true, -1));
+        sim.inject(new Fault.Crash("a", true, -1));
         run(sim, 1_500);
         assertEquals(1, sim.view("d").orElseThrow().number(), "d must not continue; c is " + sim.view("c"));
         sim.result().orThrow("");
@@ -67,13 +67,13 @@ class ContactTest {
             }
             kinds.add(kind);
         });
-        sim.strike(new Fault.Join("d"));
+        sim.inject(new Fault.Join("d"));
         untilView(sim, "d", 2);
-        sim.strike(new Fault.Crash("a", true, -1));
-        sim.strike(new Fault.Crash("b", true, -1));
+        sim.inject(new Fault.Crash("a", true, -1));
+        sim.inject(new Fault.Crash("b", true, -1));
         run(sim, 1_500);
         assertEquals(1, sim.view("c").orElseThrow().number(), "c must not continue; d is " + sim.view("d"));
-        sim.strike(new Fault.Crash("c", true, 50));
+        sim.inject(new Fault.Crash("c", true, 50));
         sim.result().orThrow("");
     }
 
@@ -97,21 +97,21 @@ class ContactTest {
         ProtocolSim sim = started(silent(1, 3));
         run(sim, 60);
         cut(sim, "a", "b", 700);
-        sim.strike(new Fault.FalseSuspicion("b", "a", 600));
+        sim.inject(new Fault.FalseSuspicion("b", "a", 600));
         untilView(sim, "b", 2);
         untilView(sim, "c", 2);
-        sim.strike(new Fault.Pause("a", 400));
-        sim.strike(new Fault.Crash("b", true, -1));
+        sim.inject(new Fault.Pause("a", 400));
+        sim.inject(new Fault.Crash("b", true, -1));
         run(sim, 60);
         assertEquals(1, sim.view("c").orElseThrow().size(), "c continues alone");
-        sim.strike(new Fault.Crash("c", true, -1));
+        sim.inject(new Fault.Crash("c", true, -1));
         run(sim, 1_500);
         assertEquals(1, sim.view("a").orElseThrow().number(), "a must not continue");
     }
 
     private static void cut(ProtocolSim sim, String one, String other, long millis) {
-        sim.strike(new Fault.Cut(one, other, millis));
-        sim.strike(new Fault.Cut(other, one, millis));
+        sim.inject(new Fault.Cut(one, other, millis));
+        sim.inject(new Fault.Cut(other, one, millis));
     }
 
     private static Schedule silent(long seed, int members) {

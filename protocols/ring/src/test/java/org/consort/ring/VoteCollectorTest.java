@@ -29,14 +29,14 @@ class VoteCollectorTest {
             if (body.get(0) == MessageKind.INSTALL
                     && to.name().equals("c")
                     && from.name().equals("a")) {
-                sim.strike(new Fault.Cut("a", "c", 60));
+                sim.inject(new Fault.Cut("a", "c", 60));
             }
             boolean entered = body.get(0) == MessageKind.HELLO && body.get(9) == 2;
             if (entered && asked.add(from.name())) {
                 sim.call(from.name(), machine -> machine.vote(BALLOT, ByteBuffer.wrap(new byte[] {1})));
             }
         });
-        sim.strike(new Fault.Join("d"));
+        sim.inject(new Fault.Join("d"));
         run(sim, 1_000);
         Set<Integer> answered = new HashSet<>();
         sim.tallies().forEach(tally -> answered.addAll(tally.answers().keySet()));

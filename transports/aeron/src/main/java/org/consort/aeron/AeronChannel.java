@@ -54,7 +54,7 @@ final class AeronChannel extends GroupChannel implements AeronLinkEventLoop.Part
     }
 
     @Override
-    protected void beginning() {
+    protected void onOpening() {
         loop.add(this);
     }
 
@@ -84,12 +84,12 @@ final class AeronChannel extends GroupChannel implements AeronLinkEventLoop.Part
     }
 
     @Override
-    protected void parting() {
+    protected void onClosing() {
         incoming.stream().filter(AeronInboundLink::isBusy).toList().forEach(AeronInboundLink::dismiss);
     }
 
     @Override
-    protected void parted() {
+    protected void onClosed() {
         incoming.forEach(AeronInboundLink::drop);
         loop.atEnd(() -> loop.remove(this));
     }
@@ -140,7 +140,7 @@ final class AeronChannel extends GroupChannel implements AeronLinkEventLoop.Part
             outgoing.removeIf(AeronOutboundLink::isGone);
         }
         if (work > 0) {
-            touched();
+            scheduleBurstEnd();
         }
         return work;
     }
@@ -163,7 +163,7 @@ final class AeronChannel extends GroupChannel implements AeronLinkEventLoop.Part
     @Override
     public void driverLost(String why) {
         List.copyOf(incoming).forEach(link -> link.lose(why));
-        List.copyOf(outgoing).forEach(link -> link.breakUp(why));
-        touched();
+        List.copyOf(outgoing).forEach(link -> link.breakLink(why));
+        scheduleBurstEnd();
     }
 }

@@ -14,7 +14,7 @@ final class AeronCounters extends TransportCounters {
     final LongAdder driverStarts = new LongAdder();
 
     @Override
-    protected void tell(Map<String, String> into) {
+    protected void addStatistics(Map<String, String> into) {
         into.put("setups.bad", badSetups.toString());
         into.put("datagrams.bad", badDatagrams.toString());
         into.put("bells", bells.toString());

@@ -381,7 +381,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
         }
         end();
         if (told) {
-            owner.broke(this, why);
+            owner.onBroken(this, why);
         }
     }
 

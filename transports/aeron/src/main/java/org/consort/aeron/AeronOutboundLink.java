@@ -145,7 +145,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
     private int continueSending() {
         ExclusivePublication open = publication;
         if (open == null || !open.isConnected()) {
-            breakUp("the peer no longer accepts data");
+            breakLink("the peer no longer accepts data");
             return 1;
         }
         int before = queue.size();
@@ -210,7 +210,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
         }
         stalled = position < 0;
         if (position == Publication.MAX_POSITION_EXCEEDED) {
-            linkContext.loop().execute(() -> breakUp("its log has reached the maximum position"));
+            linkContext.loop().execute(() -> breakLink("its log has reached the maximum position"));
         }
         return !stalled;
     }
@@ -260,7 +260,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
 
     /** Offered frames are copied, so no slab is held. */
     @Override
-    public void whenAllHasLeft(Runnable done) {
+    public void whenDrained(Runnable done) {
         done.run();
     }
 
@@ -270,31 +270,31 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
     }
 
     @Override
-    public void breakUp(String why) {
-        breakUp(why, false);
+    public void breakLink(String why) {
+        breakLink(why, false);
     }
 
     @Override
     public void abort(String why) {
         control.reset();
-        breakUp(why);
+        breakLink(why);
     }
 
-    private void breakUp(String why, boolean goodbye) {
+    private void breakLink(String why, boolean goodbye) {
         if (state == State.GONE) {
             return;
         }
         State was = state;
         end();
         if (was == State.UP) {
-            owner.broke(this, why, goodbye);
+            owner.onBroken(this, why, goodbye);
         } else if (was != State.LEAVING) {
             owner.failed(this, why);
         }
     }
 
     private void fail(String why) {
-        breakUp(why, false);
+        breakLink(why, false);
     }
 
     @Override
@@ -347,17 +347,17 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
                 owner.progressed(this);
             } else if (word == WireFormat.CONTROL_GOODBYE) {
                 control.send(WireFormat.GOODBYE_ACK);
-                breakUp("the peer closed the link", true);
+                breakLink("the peer closed the link", true);
             } else if (word == WireFormat.GOODBYE_ACK && state == State.LEAVING) {
                 end();
             } else if (word != WireFormat.BELL) {
-                breakUp("the peer sent an unknown control word " + word);
+                breakLink("the peer sent an unknown control word " + word);
             }
         }
     }
 
     @Override
     public void disconnected(String why, boolean refused) {
-        breakUp(why);
+        breakLink(why);
     }
 }

@@ -84,7 +84,7 @@ final class AeronTransport implements Transport {
         return channels.open(request, address, () -> {
             AeronLinkEventLoop loop = loops.acquire();
             AeronChannel channel = new AeronChannel(request, handler, context, loops, loop, listening);
-            channel.gone().thenRun(() -> loops.release(loop));
+            channel.closeFuture().thenRun(() -> loops.release(loop));
             return channel;
         });
     }

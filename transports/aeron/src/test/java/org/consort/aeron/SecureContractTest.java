@@ -8,7 +8,7 @@ import org.consort.testkit.transport.SecureTransportContract;
 class SecureContractTest extends SecureTransportContract {
 
     @Override
-    public Transport bare() {
+    public Transport openUnauthenticated() {
         return new AeronTransportFactory().open(new Settings("transport aeron", Map.of("port", "0")));
     }
 }

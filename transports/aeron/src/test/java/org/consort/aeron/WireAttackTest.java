@@ -114,7 +114,7 @@ class WireAttackTest {
     }
 
     /** Waits until one more frame arrives, over the current link or the next one. */
-    private void say() {
+    private void offerText() {
         String text = PAYLOAD + " " + ++said;
         Nodes.until("'" + text + "' arrives", () -> {
             a.thread().execute(() -> a.offer(B, new Frame().putCopy(utf8(text))));
@@ -142,7 +142,7 @@ class WireAttackTest {
     /** The last datagram with data that was sent to the victim. */
     private byte[] recorded() {
         List<byte[]> all =
-                proxy.there().stream().filter(WireAttackTest::carriesData).toList();
+                proxy.captured().stream().filter(WireAttackTest::carriesData).toList();
         return all.get(all.size() - 1).clone();
     }
 
@@ -166,14 +166,14 @@ class WireAttackTest {
     @Test
     void nobody_on_the_wire_reads_what_is_encrypted() {
         link(Level.ENCRYPTED);
-        assertTrue(proxy.there().stream().anyMatch(WireAttackTest::carriesData));
-        assertFalse(TcpProxy.text(proxy.there()).contains("northern") || control.saw("northern"));
+        assertTrue(proxy.captured().stream().anyMatch(WireAttackTest::carriesData));
+        assertFalse(TcpProxy.text(proxy.captured()).contains("northern") || control.hasCaptured("northern"));
     }
 
     @Test
     void somebody_on_the_wire_reads_what_is_only_authenticated() {
         link(Level.AUTHENTICATED);
-        assertTrue(TcpProxy.text(proxy.there()).contains("northern"));
+        assertTrue(TcpProxy.text(proxy.captured()).contains("northern"));
     }
 
     @ParameterizedTest
@@ -182,7 +182,7 @@ class WireAttackTest {
         link(level);
         once(PAYLOAD + " again");
         for (int times = 0; times < 3; times++) {
-            proxy.there().forEach(proxy::send);
+            proxy.captured().forEach(proxy::send);
         }
         once(PAYLOAD + " end");
         assertEquals(3, atB.frames().size());
@@ -208,7 +208,7 @@ class WireAttackTest {
             a.thread().execute(() -> a.offer(B, new Frame().putCopy(utf8(PAYLOAD + " bits"))));
             return left.get() <= 0;
         });
-        say();
+        offerText();
         if (level != Level.NONE) {
             nothingForged();
         }
@@ -231,7 +231,7 @@ class WireAttackTest {
             atB.until("inUp " + A, 2);
             nothingForged();
         }
-        say();
+        offerText();
     }
 
     @ParameterizedTest
@@ -250,7 +250,7 @@ class WireAttackTest {
                 .headerType(HeaderFlyweight.HDR_TYPE_PAD);
         proxy.send(padding);
         Nodes.until("all are counted", () -> Nodes.counter(victim, "datagrams.bad") == lengths.length + 1);
-        say();
+        offerText();
         nothingForged();
         assertEquals(0, atB.count("inDown"));
     }
@@ -266,7 +266,7 @@ class WireAttackTest {
         proxy.send(padding);
         atB.until("inDown " + A);
         assertEquals(1, Nodes.counter(victim, "frames.bad"));
-        say();
+        offerText();
         nothingForged();
     }
 
@@ -281,7 +281,7 @@ class WireAttackTest {
             new DataHeaderFlyweight(new UnsafeBuffer(datagram)).termOffset(offset);
             proxy.send(datagram);
         }
-        byte[] setup = proxy.there().stream()
+        byte[] setup = proxy.captured().stream()
                 .filter(bytes -> bytes.length == SetupFlyweight.HEADER_LENGTH)
                 .findFirst()
                 .orElseThrow();
@@ -291,7 +291,7 @@ class WireAttackTest {
             flood.sessionId(random.nextInt());
             proxy.send(flood.byteArray());
         }
-        say();
+        offerText();
         nothingForged();
         // One forged position is bad enough to break the link: its log is removed once the next link is up.
         Nodes.until("no log is left of the flood", () -> Nodes.counter(victim, "driver.bytes") == before);
@@ -303,7 +303,7 @@ class WireAttackTest {
         link(Level.ENCRYPTED);
         AtomicBoolean gone = new AtomicBoolean();
         proxy.change(bytes -> carriesData(bytes) && !gone.getAndSet(true) ? new byte[0] : bytes);
-        say();
+        offerText();
         nothingForged();
         assertEquals(0, forged.get());
     }

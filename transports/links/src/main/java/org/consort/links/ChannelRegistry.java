@@ -76,7 +76,7 @@ public final class ChannelRegistry<C extends GroupChannel> {
      * @throws IllegalArgumentException if the request cannot be met; says why
      * @throws IllegalStateException if the group has a channel already, or the transport is closed
      */
-    public synchronized C open(ChannelRequest request, String address, Supplier<C> maker) {
+    public synchronized C open(ChannelRequest request, String address, Supplier<C> factory) {
         check(request);
         String here = "transport " + settings.transport() + " at " + address;
         if (closed) {
@@ -85,7 +85,7 @@ public final class ChannelRegistry<C extends GroupChannel> {
         if (groups.containsKey(request.group())) {
             throw new IllegalStateException("group '" + request.group() + "' already has a channel of " + here);
         }
-        C channel = maker.get();
+        C channel = factory.get();
         channel.begin();
         // Connections find the channel only from here on, so the handler gets the channel before any link.
         groups.put(request.group(), channel);
@@ -110,7 +110,7 @@ public final class ChannelRegistry<C extends GroupChannel> {
     void leave(GroupChannel channel) {
         leaving.add(channel);
         groups.remove(channel.request().group(), channel);
-        channel.gone().thenRun(() -> leaving.remove(channel));
+        channel.closeFuture().thenRun(() -> leaving.remove(channel));
     }
 
     /** Forgets all channels on the event loop of this one, and returns those that were open. */
@@ -133,17 +133,17 @@ public final class ChannelRegistry<C extends GroupChannel> {
 
     /** Says goodbye in all groups at once and waits for the peers, up to a timeout. Call it before the port closes. */
     public void goodbye(String address) {
-        List<CompletableFuture<Void>> partings = new ArrayList<>();
+        List<CompletableFuture<Void>> goodbyes = new ArrayList<>();
         Set<GroupChannel> all = new HashSet<>(groups.values());
         all.addAll(leaving);
         for (GroupChannel group : all) {
-            CompletableFuture<Void> parting = new CompletableFuture<>();
-            partings.add(parting);
-            group.loop().execute(() -> group.goodbye().thenRun(() -> parting.complete(null)));
+            CompletableFuture<Void> goodbye = new CompletableFuture<>();
+            goodbyes.add(goodbye);
+            group.loop().execute(() -> group.goodbye().thenRun(() -> goodbye.complete(null)));
         }
         try {
             Blocking.get(
-                    CompletableFuture.allOf(partings.toArray(CompletableFuture[]::new)),
+                    CompletableFuture.allOf(goodbyes.toArray(CompletableFuture[]::new)),
                     settings.goodbyeMillis() + MARGIN_MILLIS,
                     TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {

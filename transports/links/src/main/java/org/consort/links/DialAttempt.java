@@ -19,7 +19,7 @@ public interface DialAttempt {
     /** Cancels the attempt. The outcome is not called. */
     void cancel();
 
-    /** The result of the attempt. {@link #met} or {@link #failed} is called, once and on the loop, unless the attempt was cancelled. */
+    /** The result of the attempt. {@link #onAccepted} or {@link #failed} is called, once and on the loop, unless the attempt was cancelled. */
     interface Outcome {
         /** The address is resolved, and the attempt starts to connect. */
         default void connecting(InetSocketAddress to) {}
@@ -28,7 +28,7 @@ public interface DialAttempt {
         default void connected() {}
 
         /** A member accepted. The connection belongs to the callee from now on. */
-        void met(DialedConnection connection, MemberId who);
+        void onAccepted(DialedConnection connection, MemberId who);
 
         /** No member accepted, or not the expected one. */
         void failed(ConnectFailure refusal, Optional<MemberId> who, String why);

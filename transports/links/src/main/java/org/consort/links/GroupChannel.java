@@ -99,18 +99,18 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
     protected abstract void retireLoop();
 
     /** Runs first on the channel's thread, right before the handler's first call. */
-    protected void beginning() {}
+    protected void onOpening() {}
 
     /** The channel is closing; the goodbyes follow. */
-    protected void parting() {}
+    protected void onClosing() {}
 
     /** The channel and all its links are closed. */
-    protected void parted() {}
+    protected void onClosed() {}
 
     /** Starts the channel: calls the handler for the first time. Called once, from any thread. */
     final void begin() {
         thread.execute(() -> {
-            beginning();
+            onOpening();
             guardedHandler.opened(this);
         });
     }
@@ -121,7 +121,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
     }
 
     /** Completes on the loop when the channel and all its links are closed. Callable from any thread. */
-    public final CompletableFuture<Void> gone() {
+    public final CompletableFuture<Void> closeFuture() {
         return gone;
     }
 
@@ -140,7 +140,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
     }
 
     /** Must be called after any work for the group: its burst ends with the loop's iteration. */
-    protected final void touched() {
+    protected final void scheduleBurstEnd() {
         thread.scheduleBurstEnd();
     }
 
@@ -170,7 +170,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
         if (stood) {
             loop().execute(() -> {
                 guardedHandler.linkDown(id, "the member has a new address, " + to);
-                touched();
+                scheduleBurstEnd();
             });
         }
         reconnector.dialSoon();
@@ -208,18 +208,18 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
         }
 
         @Override
-        public void met(DialAttempt.DialedConnection connection, MemberId who) {
+        public void onAccepted(DialAttempt.DialedConnection connection, MemberId who) {
             greetings.remove(attempt);
             connection.part();
             guardedHandler.greeted(to, who);
-            touched();
+            scheduleBurstEnd();
         }
 
         @Override
         public void failed(ConnectFailure refusal, Optional<MemberId> who, String why) {
             greetings.remove(attempt);
             guardedHandler.refused(to, refusal, why);
-            touched();
+            scheduleBurstEnd();
         }
     }
 
@@ -263,7 +263,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
         if (offer == Offer.ACCEPTED && link.markDirty()) {
             dirty.add(link);
             peer.sent();
-            touched();
+            scheduleBurstEnd();
         }
         return offer;
     }
@@ -330,9 +330,9 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
         context.channels().leave(this);
         flush();
         greetings.forEach(DialAttempt::cancel);
-        parting();
+        onClosing();
         new GoodbyeRound(peers.values(), context.settings().goodbyeMillis(), loop()).whenDone(() -> {
-            parted();
+            onClosed();
             gone.complete(null);
         });
         return gone;
@@ -374,7 +374,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
     }
 
     @Override
-    public final void broke(InboundLink link, String why) {
+    public final void onBroken(InboundLink link, String why) {
         LinkPeer peer = peers.get(link.from());
         if (peer != null) {
             peer.inboundDown(link, why);

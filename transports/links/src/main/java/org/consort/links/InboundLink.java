@@ -23,7 +23,7 @@ public interface InboundLink {
         void goodbye(InboundLink link);
 
         /** The link was up, and broke. */
-        void broke(InboundLink link, String why);
+        void onBroken(InboundLink link, String why);
     }
 
     /** The exchange that authenticated the peer; empty if the channel has no {@link LinkAuthenticator}. */

@@ -20,7 +20,7 @@ public interface OutboundLink {
         void failed(OutboundLink link, String why);
 
         /** The link was up, and broke. */
-        void broke(OutboundLink link, String why, boolean goodbye);
+        void onBroken(OutboundLink link, String why, boolean goodbye);
 
         /** The peer reports that it has received more data. */
         void progressed(OutboundLink link);
@@ -48,7 +48,7 @@ public interface OutboundLink {
     void flush();
 
     /** Sends everything, and runs the task when no slab is held any more. */
-    void whenAllHasLeft(Runnable done);
+    void whenDrained(Runnable done);
 
     /**
      * Sends what is queued, then goodbye. The link breaks when the peer has acknowledged. The owner is not notified.
@@ -56,9 +56,9 @@ public interface OutboundLink {
     void sendGoodbye(Runnable whenGone);
 
     /** Breaks the link, and notifies the owner. */
-    void breakUp(String why);
+    void breakLink(String why);
 
-    /** Like {@link #breakUp}, but resets the connection: an orderly close would wait behind the data that is stuck in it. */
+    /** Like {@link #breakLink}, but resets the connection: an orderly close would wait behind the data that is stuck in it. */
     void abort(String why);
 
     /** Breaks the link without notifying the owner. Offered frames that have not been sent yet are lost. */

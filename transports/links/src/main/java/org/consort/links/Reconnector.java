@@ -148,7 +148,7 @@ final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
     }
 
     @Override
-    public void met(DialAttempt.DialedConnection connection, MemberId who) {
+    public void onAccepted(DialAttempt.DialedConnection connection, MemberId who) {
         OutboundLink made;
         try {
             made = connection.link(this);
@@ -191,7 +191,7 @@ final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
     }
 
     @Override
-    public void broke(OutboundLink broken, String why, boolean goodbye) {
+    public void onBroken(OutboundLink broken, String why, boolean goodbye) {
         if (stopped || link != broken) {
             return;
         }

@@ -49,7 +49,7 @@ public record Rejection(ConnectFailure refusal, Optional<MemberId> self, String 
      *
      * @param expected the member that it wants a link to; empty if it only asks which member is here
      */
-    public static Optional<Rejection> judge(MemberId self, MemberId from, Optional<MemberId> expected) {
+    public static Optional<Rejection> checkIdentity(MemberId self, MemberId from, Optional<MemberId> expected) {
         if (from.equals(self)) {
             return Optional.of(
                     new Rejection(ConnectFailure.SELF, Optional.of(self), "this is the connecting node itself"));

@@ -32,7 +32,7 @@ final class SendDrain {
     void whenDone(Runnable next) {
         done = next;
         waiting = 1 + links.size();
-        links.forEach(link -> link.whenAllHasLeft(this::countDown));
+        links.forEach(link -> link.whenDrained(this::countDown));
         if (waiting > 1) {
             loop.schedule(this::giveUp, TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
         }
@@ -48,7 +48,7 @@ final class SendDrain {
 
     private void giveUp() {
         if (waiting > 0) {
-            links.forEach(link -> link.breakUp("the peer did not read the queued data in time"));
+            links.forEach(link -> link.breakLink("the peer did not read the queued data in time"));
         }
     }
 }

@@ -98,9 +98,9 @@ final class StaggeredDial implements DialAttempt {
         }
 
         @Override
-        public void met(DialedConnection connection, MemberId who) {
+        public void onAccepted(DialedConnection connection, MemberId who) {
             branches.clear();
-            outcome.met(connection, who);
+            outcome.onAccepted(connection, who);
         }
 
         @Override

@@ -141,7 +141,7 @@ final class StallDetector {
         }
 
         @Override
-        public void met(DialAttempt.DialedConnection connection, MemberId who) {
+        public void onAccepted(DialAttempt.DialedConnection connection, MemberId who) {
             throw new IllegalStateException("a probe is cancelled before its handshake");
         }
 

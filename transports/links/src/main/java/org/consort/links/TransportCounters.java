@@ -56,10 +56,10 @@ public class TransportCounters {
         all.put("connections.over.limit", overLimit.toString());
         all.put("receive.buffers", receiveBuffers.toString());
         all.put("handler.errors", handlerErrors.toString());
-        tell(all);
+        addStatistics(all);
         return all;
     }
 
     /** Adds the counters that only this type of transport has. */
-    protected void tell(Map<String, String> into) {}
+    protected void addStatistics(Map<String, String> into) {}
 }

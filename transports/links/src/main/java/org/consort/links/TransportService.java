@@ -34,11 +34,11 @@ public final class TransportService implements AutoCloseable {
         Map<String, String> settings = settings(properties);
         String named = settings.remove(NAME);
         transport = factory.open(new Settings("transport " + factory.type(), settings));
-        Dictionary<String, Object> tells = new Hashtable<>();
-        tells.put("consort.transport", transport.type());
-        tells.put("consort.transport.name", named == null ? transport.type() : named);
-        tells.put("consort.address", transport.address());
-        registration = context.registerService(Transport.class, transport, tells);
+        Dictionary<String, Object> serviceProperties = new Hashtable<>();
+        serviceProperties.put("consort.transport", transport.type());
+        serviceProperties.put("consort.transport.name", named == null ? transport.type() : named);
+        serviceProperties.put("consort.address", transport.address());
+        registration = context.registerService(Transport.class, transport, serviceProperties);
     }
 
     /** Unregisters it and closes it, with goodbyes. */

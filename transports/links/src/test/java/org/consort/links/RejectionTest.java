@@ -13,24 +13,24 @@ class RejectionTest {
     private static final MemberId SELF = new MemberId("a", 2);
     private static final MemberId OTHER = new MemberId("b", 1);
 
-    private static Optional<ConnectFailure> judge(MemberId from, Optional<MemberId> expected) {
-        return Rejection.judge(SELF, from, expected).map(Rejection::refusal);
+    private static Optional<ConnectFailure> checkIdentity(MemberId from, Optional<MemberId> expected) {
+        return Rejection.checkIdentity(SELF, from, expected).map(Rejection::refusal);
     }
 
     @Test
     void another_member_that_means_this_one_or_only_asks_is_welcome() {
-        assertEquals(Optional.empty(), judge(OTHER, Optional.of(SELF)));
-        assertEquals(Optional.empty(), judge(OTHER, Optional.empty()));
+        assertEquals(Optional.empty(), checkIdentity(OTHER, Optional.of(SELF)));
+        assertEquals(Optional.empty(), checkIdentity(OTHER, Optional.empty()));
     }
 
     @Test
     void the_node_itself_its_name_and_whoever_means_another_are_not() {
         MemberId earlier = new MemberId("a", 1);
 
-        assertEquals(Optional.of(ConnectFailure.SELF), judge(SELF, Optional.empty()));
-        assertEquals(Optional.of(ConnectFailure.SAME_NAME), judge(earlier, Optional.of(SELF)));
-        assertEquals(Optional.of(ConnectFailure.OTHER_MEMBER), judge(OTHER, Optional.of(earlier)));
-        assertTrue(Rejection.judge(SELF, OTHER, Optional.of(earlier))
+        assertEquals(Optional.of(ConnectFailure.SELF), checkIdentity(SELF, Optional.empty()));
+        assertEquals(Optional.of(ConnectFailure.SAME_NAME), checkIdentity(earlier, Optional.of(SELF)));
+        assertEquals(Optional.of(ConnectFailure.OTHER_MEMBER), checkIdentity(OTHER, Optional.of(earlier)));
+        assertTrue(Rejection.checkIdentity(SELF, OTHER, Optional.of(earlier))
                 .orElseThrow()
                 .why()
                 .contains("a#2"));

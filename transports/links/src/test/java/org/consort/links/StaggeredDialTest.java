@@ -22,7 +22,7 @@ class StaggeredDialTest implements DialAttempt.Outcome {
     }
 
     @Override
-    public void met(DialAttempt.DialedConnection connection, MemberId who) {
+    public void onAccepted(DialAttempt.DialedConnection connection, MemberId who) {
         events.add("met");
     }
 

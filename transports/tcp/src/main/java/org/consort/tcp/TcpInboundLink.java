@@ -190,7 +190,7 @@ final class TcpInboundLink extends ChannelInboundHandlerAdapter implements Inbou
         }
         buffer.close();
         if (!leaving) {
-            owner.broke(this, why);
+            owner.onBroken(this, why);
         }
     }
 

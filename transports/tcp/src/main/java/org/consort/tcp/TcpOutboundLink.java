@@ -87,7 +87,7 @@ final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements Outb
             buffer.put(frame);
         } catch (OutOfMemoryError e) {
             // A part of the frame may be in the stream already: nothing can follow it.
-            breakUp("no memory for outgoing data: " + e.getMessage());
+            breakLink("no memory for outgoing data: " + e.getMessage());
             return Offer.UNREACHABLE;
         }
         if (buffer.waiting() >= CUT_BYTES) {
@@ -129,7 +129,7 @@ final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements Outb
     }
 
     @Override
-    public void whenAllHasLeft(Runnable done) {
+    public void whenDrained(Runnable done) {
         flush();
         channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> done.run());
     }
@@ -141,7 +141,7 @@ final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements Outb
     }
 
     @Override
-    public void breakUp(String reason) {
+    public void breakLink(String reason) {
         why = reason;
         channel.close();
     }
@@ -188,12 +188,12 @@ final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements Outb
             flush();
             channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
             if (!wasLeaving) {
-                owner.broke(this, "the peer closed the link", true);
+                owner.onBroken(this, "the peer closed the link", true);
             }
         } else if (word == WireFormat.GOODBYE_ACK && leaving) {
             channel.close();
         } else {
-            breakUp("the peer sent an unknown control word " + Integer.toHexString(word));
+            breakLink("the peer sent an unknown control word " + Integer.toHexString(word));
         }
     }
 
@@ -229,12 +229,12 @@ final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements Outb
         counters.linksOut.decrement();
         buffer.free();
         if (!leaving) {
-            owner.broke(this, why, false);
+            owner.onBroken(this, why, false);
         }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        breakUp(NetworkErrors.describe(cause));
+        breakLink(NetworkErrors.describe(cause));
     }
 }

@@ -91,7 +91,7 @@ final class TcpTransport implements Transport {
         return channels.open(request, address, () -> {
             EventLoop loop = loops.acquire();
             TcpChannel channel = new TcpChannel(request, handler, context, loops, loop, address);
-            channel.gone().thenRun(() -> loops.release(loop));
+            channel.closeFuture().thenRun(() -> loops.release(loop));
             return channel;
         });
     }

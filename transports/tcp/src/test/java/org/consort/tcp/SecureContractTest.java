@@ -8,7 +8,7 @@ import org.consort.testkit.transport.SecureTransportContract;
 class SecureContractTest extends SecureTransportContract {
 
     @Override
-    public Transport bare() {
+    public Transport openUnauthenticated() {
         return new TcpTransportFactory().open(new Settings("transport tcp", Map.of("port", "0")));
     }
 }

@@ -117,7 +117,7 @@ class SecureLinkAttackTest {
 
     /** One of the first two messages that a sent: its handshake (0), or its proof (1). */
     private byte[] recorded(int index) {
-        ByteBuffer all = ByteBuffer.wrap(TcpProxy.text(proxy.there()).getBytes(StandardCharsets.ISO_8859_1))
+        ByteBuffer all = ByteBuffer.wrap(TcpProxy.text(proxy.captured()).getBytes(StandardCharsets.ISO_8859_1))
                 .order(ByteOrder.LITTLE_ENDIAN);
         int start = 0;
         for (int i = 0; i < index; i++) {
@@ -141,7 +141,7 @@ class SecureLinkAttackTest {
     @Test
     void nobody_on_the_wire_reads_what_is_encrypted() {
         sendText(encrypted(), 1);
-        assertFalse(proxy.saw(PAYLOAD) || proxy.saw("northern"));
+        assertFalse(proxy.hasCaptured(PAYLOAD) || proxy.hasCaptured("northern"));
     }
 
     @Test
@@ -149,14 +149,14 @@ class SecureLinkAttackTest {
         sendText(
                 link(SecureTransports.authenticated(friend, SECRET), SecureTransports.authenticated(victim, SECRET)),
                 1);
-        assertTrue(proxy.saw(PAYLOAD));
+        assertTrue(proxy.hasCaptured(PAYLOAD));
     }
 
     @Test
     void a_bit_that_changes_on_the_wire_is_counted_and_cuts_the_link_which_comes_back() {
         Channel a = encrypted();
         sendText(a, 1);
-        proxy.flipNext();
+        proxy.corruptNext();
         a.thread().execute(() -> a.offer(B, new Frame().putCopy(ByteBuffer.allocate(100))));
         atB.until("inDown " + A);
         assertEquals(1, forged.get());
@@ -170,7 +170,7 @@ class SecureLinkAttackTest {
     void a_recorded_session_gets_no_link_and_hears_no_name() throws IOException {
         Channel a = encrypted();
         sendText(a, 1);
-        byte[] session = TcpProxy.text(proxy.there()).getBytes(StandardCharsets.ISO_8859_1);
+        byte[] session = TcpProxy.text(proxy.captured()).getBytes(StandardCharsets.ISO_8859_1);
         try (Socket socket = challenged()) {
             socket.getOutputStream().write(recorded(1));
             assertRevealsNoName(rest(socket));

@@ -154,13 +154,13 @@ class TlsAttackTest {
     void nobody_on_the_wire_reads_a_payload_or_a_name() {
         assertLinkIsUp();
         for (String secret : new String[] {PAYLOAD, "northern", A.name(), B.name(), GROUP, "authority"}) {
-            assertFalse(proxy.saw(secret), secret);
+            assertFalse(proxy.hasCaptured(secret), secret);
         }
     }
 
     @Test
     void a_bit_that_changes_on_the_wire_cuts_the_link_which_comes_back() {
-        proxy.flipNext();
+        proxy.corruptNext();
         a.thread().execute(() -> a.offer(B, new Frame().putCopy(ByteBuffer.allocate(100))));
         atB.until("inDown " + A);
         atA.until("up " + B, 2);

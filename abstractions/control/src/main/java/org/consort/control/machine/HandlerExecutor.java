@@ -48,9 +48,9 @@ final class HandlerExecutor {
     }
 
     /** Runs ready steps until the condition is true, or no step is ready. */
-    void helpUntil(Supplier<Boolean> there) {
+    void helpUntil(Supplier<Boolean> condition) {
         boolean helped = true;
-        while (helped && !there.get()) {
+        while (helped && !condition.get()) {
             helped = help();
         }
     }

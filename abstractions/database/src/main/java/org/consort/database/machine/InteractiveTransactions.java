@@ -53,14 +53,14 @@ final class InteractiveTransactions {
         }
         CompletableFuture<Outcome<T>> end = at.get().context().future();
         work.accept(end);
-        CompletableFuture<Outcome<T>> told =
+        CompletableFuture<Outcome<T>> result =
                 end.whenCompleteAsync((reply, never) -> {}, at.get().context()::complete);
-        var unused = told.whenComplete((reply, gaveUp) -> {
+        var unused = result.whenComplete((reply, gaveUp) -> {
             if (end.complete(cancelled()) && reply instanceof Outcome.Unknown) {
                 onAbandoned.run();
             }
         });
-        return told;
+        return result;
     }
 
     private static <T> Outcome<T> cancelled() {

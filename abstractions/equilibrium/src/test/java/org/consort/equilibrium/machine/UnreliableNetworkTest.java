@@ -98,7 +98,7 @@ class UnreliableNetworkTest {
     private <T> void hear(Cluster.Node node, Agreement<T> agreement) {
         agreement.onSettled(
                 EPSILON,
-                now -> settledValuesAgree.heard(
+                now -> settledValuesAgree.observed(
                         node.name(), agreement.name(), now.settled().orElseThrow(), now));
     }
 

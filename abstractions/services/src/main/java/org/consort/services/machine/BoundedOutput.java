@@ -8,10 +8,10 @@ import java.io.OutputStream;
 final class BoundedOutput extends OutputStream {
 
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    private final int most;
+    private final int limitBytes;
 
-    BoundedOutput(int most) {
-        this.most = most;
+    BoundedOutput(int limitBytes) {
+        this.limitBytes = limitBytes;
     }
 
     @Override
@@ -31,8 +31,8 @@ final class BoundedOutput extends OutputStream {
     }
 
     private void check(int more) throws IOException {
-        if (bytes.size() + (long) more > most) {
-            throw new TooLong("more than " + most + " bytes");
+        if (bytes.size() + (long) more > limitBytes) {
+            throw new TooLong("more than " + limitBytes + " bytes");
         }
     }
 

@@ -157,17 +157,17 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
 
     private CompletableFuture<ServiceInfo> callerFuture(CompletableFuture<ServiceInfo> live, Group group) {
         // The group's futures throw if a callback waits for them. There may be no context yet to create one.
-        CompletableFuture<ServiceInfo> told = group.joined().newIncompleteFuture();
+        CompletableFuture<ServiceInfo> result = group.joined().newIncompleteFuture();
         var unused = live.whenCompleteAsync(
                 (info, failure) -> {
                     if (failure == null) {
-                        told.complete(info);
+                        result.complete(info);
                     } else {
-                        told.completeExceptionally(failure);
+                        result.completeExceptionally(failure);
                     }
                 },
                 live.isDone() ? Runnable::run : this::complete);
-        return told;
+        return result;
     }
 
     /** The call that an object of this group is executing on the current thread. */

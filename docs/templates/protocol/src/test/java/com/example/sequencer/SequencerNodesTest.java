@@ -36,6 +36,6 @@ class SequencerNodesTest {
                     new ProtocolStack(SequencerFactory.TYPE, Map.of("window.bytes", "" + random.between(1, 1 << 19)));
             changes.add(new Schedule.Timed(random.between(0, drawn.load().millis()), new Fault.Restack(who, other)));
         }
-        return drawn.alsoFaults(changes);
+        return drawn.withExtraFaults(changes);
     }
 }

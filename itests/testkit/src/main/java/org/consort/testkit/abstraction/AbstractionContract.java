@@ -104,9 +104,9 @@ public abstract class AbstractionContract {
         TestedModel model = model();
         feed(model, log(13), 0);
         model.end();
-        model.begin().restore(fed(14, 50).state());
+        model.begin().restore(modelWithEntries(14, 50).state());
         feed(model, log(14), 50);
-        assertArrayEquals(fed(14, ENTRIES).state(), model.state());
+        assertArrayEquals(modelWithEntries(14, ENTRIES).state(), model.state());
     }
 
     @Test
@@ -128,7 +128,7 @@ public abstract class AbstractionContract {
         RecordingContext left = model.end();
         feed(model.begin(), log(16).subList(0, 50), 0);
         left.settle();
-        assertArrayEquals(fed(16, 50).state(), settled(model).state());
+        assertArrayEquals(modelWithEntries(16, 50).state(), settled(model).state());
     }
 
     @Test
@@ -179,8 +179,8 @@ public abstract class AbstractionContract {
     @Test
     protected void the_same_entries_give_the_same_state() {
         for (long seed = 1; seed <= 10; seed++) {
-            TestedModel one = fed(seed, ENTRIES);
-            TestedModel two = fed(seed, ENTRIES);
+            TestedModel one = modelWithEntries(seed, ENTRIES);
+            TestedModel two = modelWithEntries(seed, ENTRIES);
             assertArrayEquals(one.state(), two.state(), "states after the entries of seed " + seed);
         }
     }
@@ -189,17 +189,17 @@ public abstract class AbstractionContract {
     protected void restore_and_the_rest_of_the_log_equal_replay_from_any_index() throws IOException {
         for (int at = 0; at <= ENTRIES; at += 7) {
             List<ByteBuffer> log = log(3);
-            TestedModel sponsor = fed(3, at);
+            TestedModel sponsor = modelWithEntries(3, at);
             TestedModel joiner = model();
             joiner.restore(sponsor.state());
             feed(joiner, log, at);
-            assertArrayEquals(fed(3, ENTRIES).state(), joiner.state(), "after a transfer at entry " + at);
+            assertArrayEquals(modelWithEntries(3, ENTRIES).state(), joiner.state(), "after a transfer at entry " + at);
         }
     }
 
     @Test
     protected void a_restored_machine_gives_the_snapshot_that_it_got() throws IOException {
-        byte[] state = fed(4, ENTRIES).state();
+        byte[] state = modelWithEntries(4, ENTRIES).state();
         TestedModel joiner = model();
         joiner.restore(state);
         assertArrayEquals(state, joiner.state());
@@ -207,8 +207,8 @@ public abstract class AbstractionContract {
 
     @Test
     protected void restore_replaces_whatever_was_there() throws IOException {
-        byte[] state = fed(5, 40).state();
-        TestedModel other = fed(6, ENTRIES);
+        byte[] state = modelWithEntries(5, 40).state();
+        TestedModel other = modelWithEntries(6, ENTRIES);
         other.restore(state);
         assertArrayEquals(state, other.state());
     }
@@ -216,7 +216,7 @@ public abstract class AbstractionContract {
     @Test
     protected void a_snapshot_stays_as_it_is_while_the_log_moves_on() {
         List<ByteBuffer> log = log(7);
-        TestedModel model = fed(7, 30);
+        TestedModel model = modelWithEntries(7, 30);
         byte[] before = model.state();
         Snapshot snapshot = model.machine().snapshot();
         feed(model, log, 30);
@@ -226,7 +226,7 @@ public abstract class AbstractionContract {
     @Test
     protected void what_was_borrowed_is_not_kept() {
         // Every slab was overwritten after its call: a machine that kept one shows it in its state, or was caught.
-        TestedModel model = fed(8, ENTRIES);
+        TestedModel model = modelWithEntries(8, ENTRIES);
         model.inspect();
         byte[] state = model.state();
         assertArrayEquals(state, model.state());
@@ -236,7 +236,7 @@ public abstract class AbstractionContract {
 
     @Test
     protected void a_snapshot_cut_short_is_refused() {
-        byte[] state = fed(9, ENTRIES).state();
+        byte[] state = modelWithEntries(9, ENTRIES).state();
         for (int length = 0; length < state.length; length += Math.max(1, state.length / 97)) {
             assertTrue(refuses(Arrays.copyOf(state, length)), "accepted " + length + " of " + state.length + " bytes");
         }
@@ -244,7 +244,7 @@ public abstract class AbstractionContract {
 
     @Test
     protected void hostile_snapshot_bytes_are_refused_or_survived_without_much_memory() {
-        byte[] state = fed(10, ENTRIES).state();
+        byte[] state = modelWithEntries(10, ENTRIES).state();
         SeededRandom random = new SeededRandom(10);
         for (int i = 0; i < 300; i++) {
             byte[] hostile = random.chance(0.5) ? state.clone() : new byte[random.below(200)];
@@ -257,7 +257,7 @@ public abstract class AbstractionContract {
 
     @Test
     protected void views_of_any_size_are_taken() {
-        TestedModel model = fed(11, 10);
+        TestedModel model = modelWithEntries(11, 10);
         for (int i = 1; i <= 7; i++) {
             model.machine().viewChanged(TestedModel.view(1 + i, 100 + i, i));
         }
@@ -278,7 +278,7 @@ public abstract class AbstractionContract {
         return new TestedModel(factory(), settings()).begin();
     }
 
-    final TestedModel fed(long seed, int entries) {
+    final TestedModel modelWithEntries(long seed, int entries) {
         return feed(model(), log(seed).subList(0, entries), 0);
     }
 

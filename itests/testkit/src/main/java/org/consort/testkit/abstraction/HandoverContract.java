@@ -15,19 +15,22 @@ public abstract class HandoverContract extends AbstractionContract {
     @Test
     protected void a_state_that_is_taken_over_equals_one_that_is_restored() {
         for (int at = 0; at <= ENTRIES; at += 17) {
-            TestedModel model = fed(19, at);
+            TestedModel model = modelWithEntries(19, at);
             byte[] state = model.state();
 
             model.handOver();
 
             assertArrayEquals(state, model.state(), "after a handover at entry " + at);
-            assertArrayEquals(fed(19, ENTRIES).state(), feed(model, log(19), at).state(), "from entry " + at);
+            assertArrayEquals(
+                    modelWithEntries(19, ENTRIES).state(),
+                    feed(model, log(19), at).state(),
+                    "from entry " + at);
         }
     }
 
     @Test
     protected void a_snapshot_for_a_handover_can_be_written_after_its_machine_has_stopped() {
-        TestedModel model = fed(20, ENTRIES);
+        TestedModel model = modelWithEntries(20, ENTRIES);
         byte[] state = model.state();
         Snapshot snapshot = model.machine().snapshot();
 

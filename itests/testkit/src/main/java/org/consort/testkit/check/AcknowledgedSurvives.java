@@ -40,7 +40,7 @@ public final class AcknowledgedSurvives implements Property {
                     && settled.tag().level() == Delivery.ATOMIC
                     && settled.outcome() instanceof Outcome.Done) {
                 promised.add(settled.tag());
-            } else if (event instanceof Event.Stood end && end.rest() == Event.Rest.SETTLED) {
+            } else if (event instanceof Event.FinalState end && end.status() == Event.Status.SETTLED) {
                 Set<SubmissionTag> lost = new LinkedHashSet<>(promised);
                 lost.removeAll(states.contentAt(end.at()));
                 if (!lost.isEmpty()) {
@@ -80,7 +80,8 @@ public final class AcknowledgedSurvives implements Property {
             } else {
                 return;
             }
-            areMinority = view.isEmpty() || 2 * living(view.get()) > view.get().size();
+            areMinority =
+                    view.isEmpty() || 2 * countAlive(view.get()) > view.get().size();
         }
 
         boolean areMinority() {
@@ -105,7 +106,7 @@ public final class AcknowledgedSurvives implements Property {
             return stay > leftOut && (next.line() != last.line() || next.number() > last.number());
         }
 
-        private long living(View of) {
+        private long countAlive(View of) {
             return of.members().stream()
                     .filter(member -> !dead.contains(member.id()))
                     .count();

@@ -50,7 +50,7 @@ public sealed interface Event {
     record Settled(MemberId at, SubmissionTag tag, Outcome<?> outcome) implements Event {}
 
     /** The process requested a linearizable read. */
-    record Asked(MemberId at, long token) implements Event {}
+    record ReadRequested(MemberId at, long token) implements Event {}
 
     /**
      * A linearizable read was granted.
@@ -60,23 +60,23 @@ public sealed interface Event {
     record Read(MemberId at, long token, long index) implements Event {}
 
     /** A linearizable read was rejected. */
-    record Unread(MemberId at, long token) implements Event {}
+    record ReadRejected(MemberId at, long token) implements Event {}
 
     /**
      * The state of a process when all faults had ended and the group had had time to recover.
      *
      * @param how a human-readable description
      */
-    record Stood(MemberId at, Rest rest, String how) implements Event {}
+    record FinalState(MemberId at, Status status, String how) implements Event {}
 
     /** The state of a process at the end of a run. */
-    enum Rest {
+    enum Status {
         /** The process is in one view with all live members, and all its submissions were delivered. */
         SETTLED,
         /** The policy does not allow the remaining members to continue, or no member is left. */
         BLOCKED,
         /** The process has neither settled nor blocked for a valid reason. */
-        RESTLESS
+        UNSETTLED
     }
 
     /** How a process ends. */

@@ -31,10 +31,10 @@ public final class FifoPerSender implements Property {
                 }
             }
         }
-        return history.isDivergent() ? Optional.empty() : hole(history);
+        return history.isDivergent() ? Optional.empty() : findGap(history);
     }
 
-    private static Optional<String> hole(History history) {
+    private static Optional<String> findGap(History history) {
         Set<SubmissionTag> known = new HashSet<>();
         Map<MemberId, Long> most = new HashMap<>();
         for (ViewSegment segment : history.segments()) {

@@ -31,7 +31,7 @@ public final class Linearizability implements Property {
             reached.merge(event.at(), index, Math::max);
             if (event instanceof Event.Delivered && counted.contains(event)) {
                 anywhere = Math.max(anywhere, index);
-            } else if (event instanceof Event.Asked asked) {
+            } else if (event instanceof Event.ReadRequested asked) {
                 owed.put(new Question(asked.at(), asked.token()), anywhere);
             } else if (event instanceof Event.Read read) {
                 long has = reached.getOrDefault(read.at(), 0L);

@@ -10,9 +10,9 @@ public final class Liveness implements Property {
 
     @Override
     public Optional<String> violation(History history) {
-        return history.all(Event.Stood.class).stream()
-                .filter(stood -> stood.rest() == Event.Rest.RESTLESS)
+        return history.all(Event.FinalState.class).stream()
+                .filter(finalState -> finalState.status() == Event.Status.UNSETTLED)
                 .findFirst()
-                .map(stood -> stood.at() + " does not become quiescent: " + stood.how());
+                .map(finalState -> finalState.at() + " does not become quiescent: " + finalState.how());
     }
 }

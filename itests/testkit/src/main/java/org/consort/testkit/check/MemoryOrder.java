@@ -22,7 +22,7 @@ public final class MemoryOrder {
      *
      * @param what a human-readable description
      * @param called the time of the call, on the shared clock
-     * @param told the time of the response
+     * @param returned the time of the response
      * @param index the index of its entry; for a read, the last entry that it saw
      * @param entry true if it is a log entry, and therefore saw only earlier entries
      * @param reads the values that it read, by cell
@@ -31,7 +31,7 @@ public final class MemoryOrder {
     public record Operation(
             String what,
             long called,
-            long told,
+            long returned,
             long index,
             boolean entry,
             Map<String, Long> reads,
@@ -39,7 +39,7 @@ public final class MemoryOrder {
             implements TimedOperation {}
 
     /** A session's read or response, in program order. */
-    private record Step(String session, String cell, long value, Optional<Long> own, long told) {}
+    private record Step(String session, String cell, long value, Optional<Long> own, long observedIndex) {}
 
     private final List<Operation> operations = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
@@ -72,7 +72,7 @@ public final class MemoryOrder {
     }
 
     /** Records that a session knows that its member has applied an entry. */
-    public void told(String session, long index) {
+    public void observedIndex(String session, long index) {
         steps.add(new Step(session, "", 0, Optional.empty(), index));
     }
 
@@ -119,8 +119,8 @@ public final class MemoryOrder {
         Map<String, Long> places = new HashMap<>();
         for (Step step : steps) {
             long place = places.getOrDefault(step.session(), 0L);
-            if (step.told() > 0) {
-                places.put(step.session(), Math.max(place, step.told()));
+            if (step.observedIndex() > 0) {
+                places.put(step.session(), Math.max(place, step.observedIndex()));
                 continue;
             }
             if (step.own().filter(own -> own == step.value()).isPresent()) {

@@ -18,7 +18,7 @@ public final class SettledValuesAgree {
      * @param what the subject of the decision, including its group
      * @param receipt the log position of the decision
      */
-    public void heard(String who, String what, Receipt receipt, Object value) {
+    public void observed(String who, String what, Receipt receipt, Object value) {
         size++;
         Object other = settled.computeIfAbsent(what, w -> new HashMap<>()).putIfAbsent(receipt, value);
         if (other != null && !other.equals(value) && violation.isEmpty()) {

@@ -30,7 +30,7 @@ public final class StrictSerializability {
      *
      * @param what a human-readable description
      * @param called the time of the call, on the shared clock
-     * @param told the time of the response
+     * @param returned the time of the response
      * @param index the index of its entry; for a read, the last entry that it saw
      * @param entry true if it is a log entry, and therefore saw only earlier entries
      * @param reads the rows that it read
@@ -39,7 +39,7 @@ public final class StrictSerializability {
     public record Operation(
             String what,
             long called,
-            long told,
+            long returned,
             long index,
             boolean entry,
             List<Access> reads,

@@ -9,7 +9,7 @@ import java.util.Optional;
 interface TimedOperation {
     long called();
 
-    long told();
+    long returned();
 
     long index();
 
@@ -18,11 +18,11 @@ interface TimedOperation {
         List<TimedOperation> byCall = new ArrayList<>(operations);
         byCall.sort(Comparator.comparingLong(TimedOperation::called));
         List<TimedOperation> byEnd = new ArrayList<>(operations);
-        byEnd.sort(Comparator.comparingLong(TimedOperation::told));
+        byEnd.sort(Comparator.comparingLong(TimedOperation::returned));
         int ended = 0;
         TimedOperation furthest = null;
         for (TimedOperation operation : byCall) {
-            while (ended < byEnd.size() && byEnd.get(ended).told() < operation.called()) {
+            while (ended < byEnd.size() && byEnd.get(ended).returned() < operation.called()) {
                 TimedOperation end = byEnd.get(ended++);
                 furthest = furthest == null || end.index() > furthest.index() ? end : furthest;
             }

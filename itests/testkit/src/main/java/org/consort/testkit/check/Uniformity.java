@@ -38,8 +38,8 @@ public final class Uniformity implements Property {
     }
 
     private static boolean isSettled(History history) {
-        List<Event.Stood> stood = history.all(Event.Stood.class);
-        return !stood.isEmpty() && stood.stream().allMatch(s -> s.rest() == Event.Rest.SETTLED);
+        List<Event.FinalState> finalState = history.all(Event.FinalState.class);
+        return !finalState.isEmpty() && finalState.stream().allMatch(s -> s.status() == Event.Status.SETTLED);
     }
 
     private static Optional<String> missing(List<ViewSegment> segments, Set<MemberId> alive, boolean settled) {

@@ -50,9 +50,9 @@ public final class Fuzzing {
             if (!ended) {
                 process.destroyForcibly();
             }
-            String said = Files.readString(log, StandardCharsets.ISO_8859_1);
+            String output = Files.readString(log, StandardCharsets.ISO_8859_1);
             if (!ended || process.exitValue() != 0) {
-                throw new AssertionError(target.getName() + " crashed; see " + log + "\n" + last(said));
+                throw new AssertionError(target.getName() + " crashed; see " + log + "\n" + last(output));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -62,8 +62,8 @@ public final class Fuzzing {
         }
     }
 
-    private static String last(String said) {
-        return said.substring(Math.max(0, said.length() - 4000));
+    private static String last(String output) {
+        return output.substring(Math.max(0, output.length() - 4000));
     }
 
     private static List<String> command(Class<?> target, int tries, Path found, Path kept) {

@@ -42,7 +42,7 @@ abstract class MembershipClauses extends MachineClauses {
     protected void a_join_to_a_quiet_group_is_no_stall() {
         ProtocolSim sim = started(silent(1, 3));
         run(sim, 5_000);
-        sim.strike(new Fault.Join("d"));
+        sim.inject(new Fault.Join("d"));
         run(sim, 1_000);
         assertEquals(4, sim.view("a").orElseThrow().size());
         for (String member : List.of("a", "b", "c", "d")) {
@@ -57,7 +57,7 @@ abstract class MembershipClauses extends MachineClauses {
             ProtocolSim sim = started(silent(2, 3));
             run(sim, 50);
             sim.submit(leaver, Delivery.ATOMIC);
-            sim.strike(new Fault.Leave(leaver));
+            sim.inject(new Fault.Leave(leaver));
             SimResult result = pass(sim);
             assertTrue(result.history().all(Event.Ended.class).stream()
                     .anyMatch(e -> e.at().name().equals(leaver) && e.how() == Event.How.LEFT));
@@ -94,7 +94,7 @@ abstract class MembershipClauses extends MachineClauses {
     protected void evidence_of_a_crash_needs_no_timeout() {
         ProtocolSim sim = started(Schedule.quiet(4, 3));
         run(sim, 100);
-        sim.strike(new Fault.Crash("a", true, -1));
+        sim.inject(new Fault.Crash("a", true, -1));
         run(sim, 80);
         assertEquals(2, sim.view("b").orElseThrow().size());
         pass(sim);
@@ -106,7 +106,7 @@ abstract class MembershipClauses extends MachineClauses {
             ProtocolSim sim = started(Schedule.quiet(5, 5).load(new Schedule.Load(3_000, 20_000, 100, 1)));
             for (String victim : order) {
                 run(sim, 600);
-                sim.strike(new Fault.Crash(victim, true, -1));
+                sim.inject(new Fault.Crash(victim, true, -1));
             }
             run(sim, 600);
             String survivor = order.contains("e") ? "a" : "e";
@@ -120,7 +120,7 @@ abstract class MembershipClauses extends MachineClauses {
     protected void a_minority_stalls_says_whom_it_waits_for_and_delivers_nothing() {
         ProtocolSim sim = started(Schedule.quiet(6, 5).load(new Schedule.Load(4_000, 20_000, 100, 1)));
         run(sim, 200);
-        sim.strike(new Fault.Split(Set.of("a", "b"), FOREVER));
+        sim.inject(new Fault.Split(Set.of("a", "b"), FOREVER));
         run(sim, 1_500);
         long before = deliveries(sim, "a");
         run(sim, 1_000);
@@ -169,8 +169,8 @@ abstract class MembershipClauses extends MachineClauses {
         for (List<String> pair : List.of(List.of("a", "c"), List.of("a", "b"), List.of("b", "c"))) {
             ProtocolSim sim = started(Schedule.quiet(9, 3).load(new Schedule.Load(8_000, 50_000, 50, 1)));
             run(sim, 200);
-            sim.strike(new Fault.Cut(pair.get(0), pair.get(1), FOREVER));
-            sim.strike(new Fault.Cut(pair.get(1), pair.get(0), FOREVER));
+            sim.inject(new Fault.Cut(pair.get(0), pair.get(1), FOREVER));
+            sim.inject(new Fault.Cut(pair.get(1), pair.get(0), FOREVER));
             run(sim, 5_000);
             List<Optional<View>> views = List.of(sim.view("a"), sim.view("b"), sim.view("c"));
             List<Long> before = List.of(deliveries(sim, "a"), deliveries(sim, "b"), deliveries(sim, "c"));
@@ -193,15 +193,15 @@ abstract class MembershipClauses extends MachineClauses {
     protected void a_majority_of_the_living_is_not_enough_when_the_dead_may_have_formed_a_view_with_another() {
         ProtocolSim sim = started(Schedule.quiet(13, 5).load(new Schedule.Load(4_000, 20_000, 100, 1)));
         run(sim, 200);
-        sim.strike(new Fault.Split(Set.of("d", "e"), 1_000));
+        sim.inject(new Fault.Split(Set.of("d", "e"), 1_000));
         run(sim, 900);
         assertEquals(3, sim.view("c").orElseThrow().size());
         for (String other : List.of("d", "e")) {
-            sim.strike(new Fault.Cut("c", other, 2_000));
-            sim.strike(new Fault.Cut(other, "c", 2_000));
+            sim.inject(new Fault.Cut("c", other, 2_000));
+            sim.inject(new Fault.Cut(other, "c", 2_000));
         }
-        sim.strike(new Fault.Crash("a", true, -1));
-        sim.strike(new Fault.Crash("b", true, -1));
+        sim.inject(new Fault.Crash("a", true, -1));
+        sim.inject(new Fault.Crash("b", true, -1));
         run(sim, 2_500);
         pass(sim);
     }
@@ -210,10 +210,10 @@ abstract class MembershipClauses extends MachineClauses {
     protected void under_a_static_policy_only_a_majority_of_the_configured_goes_on() {
         ProtocolSim sim = started(Schedule.quiet(10, 3).policy(View.Policy.STATIC));
         run(sim, 100);
-        sim.strike(new Fault.Crash("b", true, -1));
+        sim.inject(new Fault.Crash("b", true, -1));
         run(sim, 600);
         assertEquals(2, sim.view("a").orElseThrow().size());
-        sim.strike(new Fault.Crash("c", true, -1));
+        sim.inject(new Fault.Crash("c", true, -1));
         run(sim, 1_000);
         assertEquals(2, sim.view("a").orElseThrow().size(), "one of three forms no view");
         assertFalse(sim.stalled("a").isEmpty());
@@ -244,10 +244,11 @@ abstract class MembershipClauses extends MachineClauses {
 
     @Test
     protected void members_that_are_wrongly_taken_for_dead() {
-        ProtocolSim sim = started(Schedule.quiet(12, misled()).load(new Schedule.Load(3_000, 20_000, 100, 1)));
+        ProtocolSim sim =
+                started(Schedule.quiet(12, falseEvidenceGroupSize()).load(new Schedule.Load(3_000, 20_000, 100, 1)));
         run(sim, 200);
-        sim.strike(new Fault.Split(Set.of("a"), 2_500));
-        falseEvidence().forEach(sim::strike);
+        sim.inject(new Fault.Split(Set.of("a"), 2_500));
+        falseEvidence().forEach(sim::inject);
         run(sim, 2_500);
         Optional<String> violation = sim.result().violation();
         assertEquals(
@@ -262,11 +263,11 @@ abstract class MembershipClauses extends MachineClauses {
     }
 
     /** How many members there are in the group that false evidence splits. */
-    protected int misled() {
+    protected int falseEvidenceGroupSize() {
         return 3;
     }
 
-    /** The false evidence that makes two lines of a group of {@link #misled} whose oldest member is cut off. */
+    /** The false evidence that makes two lines of a group of {@link #falseEvidenceGroupSize} whose oldest member is cut off. */
     protected List<Fault.FalseEvidence> falseEvidence() {
         return List.of(new Fault.FalseEvidence("a", "b"), new Fault.FalseEvidence("a", "c"));
     }

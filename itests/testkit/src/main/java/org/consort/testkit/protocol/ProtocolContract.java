@@ -143,7 +143,7 @@ public abstract class ProtocolContract extends MembershipClauses {
         List<String> names = new ArrayList<>(sim.sends().keySet());
         names.forEach(name -> sim.submit(name, Delivery.ATOMIC));
         run(sim, 2);
-        faults.forEach(sim::strike);
+        faults.forEach(sim::inject);
         run(sim, 98);
         sim.sends().keySet().stream()
                 .filter(name -> sim.view(name).isPresent())

@@ -54,8 +54,8 @@ public interface Application {
     /** All faults have ended. */
     default void healed() {}
 
-    /** Whether the run may end. Once the nodes are at rest, the simulator asks repeatedly, for up to a minute of virtual time. */
-    default boolean isAtRest() {
+    /** Whether the run may end. Once the nodes are quiescent, the simulator asks repeatedly, for up to a minute of virtual time. */
+    default boolean isQuiescent() {
         return true;
     }
 

@@ -11,7 +11,7 @@ import org.consort.View;
 public final class ByContact implements SurvivalPolicy {
 
     @Override
-    public boolean mayStandStill(List<Left> left) {
+    public boolean mayStall(List<Left> left) {
         View view = left.get(0).view();
         return switch (view.policy()) {
             case LAST_SURVIVOR -> false;
@@ -29,8 +29,8 @@ public final class ByContact implements SurvivalPolicy {
         View view = member.view();
         long outOfContact = view.members().stream()
                 .filter(m -> left.stream().noneMatch(other -> other.id().equals(m.id())))
-                .filter(m -> !member.seenOff().contains(m.id()))
+                .filter(m -> !member.diedInContact().contains(m.id()))
                 .count();
-        return 2 * outOfContact > view.size() - member.seenOff().size();
+        return 2 * outOfContact > view.size() - member.diedInContact().size();
     }
 }

@@ -18,7 +18,7 @@ import org.consort.View;
 public record ByVotes(String type, boolean isProven) implements SurvivalPolicy {
 
     @Override
-    public boolean mayStandStill(List<Left> left) {
+    public boolean mayStall(List<Left> left) {
         Left furthest = left.stream()
                 .max(Comparator.comparingLong((Left member) -> last(member.statistics(), 0))
                         .thenComparingLong(member -> last(member.statistics(), 1)))

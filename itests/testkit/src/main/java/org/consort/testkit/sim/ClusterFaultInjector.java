@@ -170,8 +170,8 @@ final class ClusterFaultInjector {
             case KEPT -> {}
             case EMPTIED -> sim.replaceFiles(who, Optional.empty());
             case COPIED -> sim.replaceFiles(who, Optional.of(other.orElseThrow()));
-            case ZEROED -> sim.disk(who).loseEnd(false);
-            case TRUNCATED -> sim.disk(who).loseEnd(true);
+            case ZEROED -> sim.disk(who).damageLogTail(false);
+            case TRUNCATED -> sim.disk(who).damageLogTail(true);
             case FLIPPED -> sim.disk(who).flip();
             case STALE -> sim.disk(who).restoreImage();
         }

@@ -91,7 +91,7 @@ public final class ClusterSim {
         }
 
         /** Returns a copy with an additional transport, to which the group can move. */
-        public Plan alsoOver(String transport) {
+        public Plan withExtraTransport(String transport) {
             List<String> more = new ArrayList<>(transports);
             more.add(transport);
             return new Plan(protocols, abstractions, settings, survival, durable, more, seeds);
@@ -202,7 +202,7 @@ public final class ClusterSim {
             String name = RandomSchedules.name(i);
             context.clock.after(context.random.between(0, 20) * VirtualClock.MILLI, () -> start(name));
         }
-        boolean founded = until(FOUNDING_NANOS, () -> nodes.size() == schedule.members() && quiescence.isAtRest());
+        boolean founded = until(FOUNDING_NANOS, () -> nodes.size() == schedule.members() && quiescence.isQuiescent());
         if (!founded) {
             fail("the group was not founded: " + quiescence.describe());
             return result();
@@ -227,7 +227,7 @@ public final class ClusterSim {
         injector.stop();
         application.healed();
         settle();
-        until(context.clock.nowNanos() + SETTLE_NANOS, application::isAtRest);
+        until(context.clock.nowNanos() + SETTLE_NANOS, application::isQuiescent);
         return result();
     }
 
@@ -235,13 +235,13 @@ public final class ClusterSim {
         quiescence.begins();
         long giveUpAt = context.clock.nowNanos() + SETTLE_NANOS;
         do {
-            until(giveUpAt, quiescence::isAtRest);
+            until(giveUpAt, quiescence::isQuiescent);
             until(context.clock.nowNanos() + GRACE_NANOS, () -> false);
-        } while (!quiescence.isAtRest() && context.clock.nowNanos() < giveUpAt && failure.isEmpty());
+        } while (!quiescence.isQuiescent() && context.clock.nowNanos() < giveUpAt && failure.isEmpty());
         for (SimNode node : lost ? List.<SimNode>of() : alive()) {
-            Event.Rest calmly = quiescence.isBlocked() ? Event.Rest.BLOCKED : Event.Rest.SETTLED;
-            Event.Rest rest = quiescence.isAtRest() ? calmly : Event.Rest.RESTLESS;
-            history.add(new Event.Stood(node.self(), rest, quiescence.describe()));
+            Event.Status calmly = quiescence.isBlocked() ? Event.Status.BLOCKED : Event.Status.SETTLED;
+            Event.Status rest = quiescence.isQuiescent() ? calmly : Event.Status.UNSETTLED;
+            history.add(new Event.FinalState(node.self(), rest, quiescence.describe()));
         }
     }
 
@@ -257,7 +257,7 @@ public final class ClusterSim {
         while (context.clock.nowNanos() < nanos && failure.isEmpty() && !condition.getAsBoolean()) {
             context.clock.runUntil(Math.min(nanos, context.clock.nowNanos() + STEP_NANOS));
             nodes.values().forEach(SimNode::checkIncarnation);
-            if (context.clock.isSpent()) {
+            if (context.clock.isExhausted()) {
                 fail("too many steps, probably a livelock between nodes; " + quiescence.describe());
             }
         }
@@ -394,7 +394,7 @@ public final class ClusterSim {
     void end(MemberId incarnation, Event.How how, List<Member> lastView) {
         if (ended.add(incarnation)) {
             quiescence.liveness().ended(incarnation, how, lastView);
-            note(new Event.Ended(incarnation, how));
+            recordEvent(new Event.Ended(incarnation, how));
         }
     }
 
@@ -404,7 +404,7 @@ public final class ClusterSim {
     }
 
     /** Whether it was recorded that this member is in this view. */
-    boolean isNoted(MemberId member, View view) {
+    boolean hasRecorded(MemberId member, View view) {
         return view.equals(views.get(member));
     }
 
@@ -413,12 +413,12 @@ public final class ClusterSim {
         return !views.containsKey(member);
     }
 
-    void note(Event event) {
+    void recordEvent(Event event) {
         if (event instanceof Event.Began began) {
             views.put(began.at(), began.view());
         } else if (event instanceof Event.Installed installed) {
             views.put(installed.at(), installed.view());
-            noteEjected(installed.view());
+            recordEjected(installed.view());
         }
         if (!(event instanceof Event.Ended) && ended.contains(event.at())) {
             return;
@@ -434,10 +434,10 @@ public final class ClusterSim {
     }
 
     /** An ejected member calls {@code Protocol.leave} and discards its state, like one that its user has told to leave. So it is not silent. */
-    private void noteEjected(View next) {
+    private void recordEjected(View next) {
         for (SimNode node : running()) {
             if (!next.contains(node.group().self()) && ConsortNode.isLeavingToRejoin(node.group())) {
-                note(new Event.Leaving(node.group().self()));
+                recordEvent(new Event.Leaving(node.group().self()));
             }
         }
     }

@@ -85,7 +85,7 @@ final class LivenessCheck {
         if (survival.isPresent()) {
             return alive.stream().noneMatch(SimNode::isActive)
                     && !stuck.isEmpty()
-                    && survival.get().mayStandStill(left(alive));
+                    && survival.get().mayStall(left(alive));
         }
         long newest = stuck.stream().mapToLong(View::number).max().orElse(-1);
         return !stuck.isEmpty()

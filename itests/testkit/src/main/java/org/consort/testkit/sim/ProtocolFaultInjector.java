@@ -25,9 +25,11 @@ final class ProtocolFaultInjector {
             with(f.who(), host -> host.simThread().slow(f.burstMicros() * 1_000));
             later(f.millis(), () -> with(f.who(), host -> host.simThread().slow(0)));
         } else if (fault instanceof Fault.FalseSuspicion f) {
-            with(f.who(), host -> aim(f.whom(), t -> host.detector().force(t.id(), f.millis() * VirtualClock.MILLI)));
+            with(
+                    f.who(),
+                    host -> withHost(f.whom(), t -> host.detector().force(t.id(), f.millis() * VirtualClock.MILLI)));
         } else if (fault instanceof Fault.FalseEvidence f) {
-            with(f.who(), host -> aim(f.whom(), t -> host.detector().evidence(t.id())));
+            with(f.who(), host -> withHost(f.whom(), t -> host.detector().evidence(t.id())));
         } else if (fault instanceof Fault.ClockJump f) {
             with(f.who(), host -> host.jumpClock(f.millis() * VirtualClock.MILLI));
         } else if (fault instanceof Fault.Join f) {
@@ -45,7 +47,7 @@ final class ProtocolFaultInjector {
         processes.endFaults();
         sim.network().healAll();
         processes.hosts().forEach(host -> {
-            host.simThread().hurry();
+            host.simThread().restoreSpeed();
             host.submitter.stopSubmitting();
             host.crashAtSend(Long.MAX_VALUE / 2, true);
             host.detector().clearForcedSuspicions();
@@ -91,7 +93,7 @@ final class ProtocolFaultInjector {
         processes.host(name).ifPresent(action);
     }
 
-    private void aim(String name, Consumer<MinimalHost> action) {
+    private void withHost(String name, Consumer<MinimalHost> action) {
         with(name, action);
     }
 

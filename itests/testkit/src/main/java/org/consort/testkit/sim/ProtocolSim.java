@@ -25,7 +25,7 @@ import org.consort.testkit.check.Property;
  * calling thread. The same schedule always gives the same run.
  *
  * <p>{@link #run} performs a complete run. To control the run from a test, create a simulation, call {@link #start}, drive it with
- * {@link #until} and {@link #strike}, and then call {@link #result}.
+ * {@link #until} and {@link #inject}, and then call {@link #result}.
  */
 public final class ProtocolSim {
 
@@ -97,7 +97,7 @@ public final class ProtocolSim {
     /** Founds the group with all its members and plans the faults. */
     public void start() {
         processes.found();
-        schedule.faults().forEach(t -> clock.at(t.atMillis() * VirtualClock.MILLI, () -> strike(t.fault())));
+        schedule.faults().forEach(t -> clock.at(t.atMillis() * VirtualClock.MILLI, () -> inject(t.fault())));
     }
 
     /**
@@ -107,7 +107,7 @@ public final class ProtocolSim {
     public boolean until(long nanos, BooleanSupplier condition) {
         while (clock.nowNanos() < nanos && failure.isEmpty() && !condition.getAsBoolean()) {
             clock.runUntil(Math.min(nanos, clock.nowNanos() + STEP_NANOS));
-            if (clock.isSpent()) {
+            if (clock.isExhausted()) {
                 fail(
                         "more than " + EVENTS_LIMIT + " steps, probably a livelock between protocol instances",
                         new Error());
@@ -117,7 +117,7 @@ public final class ProtocolSim {
     }
 
     /** Injects a fault now. */
-    public void strike(Fault fault) {
+    public void inject(Fault fault) {
         trace(() -> "*** " + fault);
         injector.inject(fault);
     }
@@ -292,7 +292,7 @@ public final class ProtocolSim {
 
     /** True if a dead member took part in no decision without another one, which is in this view. */
     boolean diedInContact(MemberId dead, MemberId other, View present) {
-        return processes.isEvidentlyDead(dead)
+        return processes.hasCrashEvidence(dead)
                 && processes
                         .dead(dead)
                         .filter(last -> last.diedInContact(other, present))
@@ -301,7 +301,7 @@ public final class ProtocolSim {
 
     /** True if a process can know for sure that a peer is dead. */
     boolean isProvenDead(MemberId self, MemberId peer) {
-        return !network.isCut(peer, self) && !network.isCut(self, peer) && processes.isEvidentlyDead(peer);
+        return !network.isCut(peer, self) && !network.isCut(self, peer) && processes.hasCrashEvidence(peer);
     }
 
     List<MinimalHost> members() {
@@ -328,10 +328,10 @@ public final class ProtocolSim {
     private void settle() {
         long giveUpAt = clock.nowNanos() + SETTLE_NANOS;
         do {
-            until(giveUpAt, processes::atRest);
+            until(giveUpAt, processes::isQuiescent);
             // Frames that nobody waits for may still be in flight, so the group must stay quiescent for a while.
             until(clock.nowNanos() + GRACE_NANOS, () -> false);
-        } while (!processes.atRest() && clock.nowNanos() < giveUpAt && failure.isEmpty());
+        } while (!processes.isQuiescent() && clock.nowNanos() < giveUpAt && failure.isEmpty());
     }
 
     private void checkMemory() {

@@ -50,7 +50,7 @@ final class Quiescence {
     }
 
     /** All members agree on who is in the group and on its state, and none waits for anything; or no member can continue. */
-    boolean isAtRest() {
+    boolean isQuiescent() {
         if (sim.isLost() || isBlocked()) {
             return true;
         }

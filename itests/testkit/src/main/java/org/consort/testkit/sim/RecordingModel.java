@@ -160,13 +160,14 @@ final class RecordingModel implements StateMachine {
         if (first && !next.contains(self)) {
             return;
         }
-        boolean known = view.filter(next::equals).isPresent() || first && sim.isNoted(self, next);
+        boolean known = view.filter(next::equals).isPresent() || first && sim.hasRecorded(self, next);
         view = Optional.of(next);
         if (known) {
             // This version of the model took over in the middle of an incarnation.
             return;
         }
-        sim.note(first && sim.begins(self) ? new Event.Began(self, next) : new Event.Installed(self, next, state));
+        sim.recordEvent(
+                first && sim.begins(self) ? new Event.Began(self, next) : new Event.Installed(self, next, state));
     }
 
     @Override
@@ -199,17 +200,17 @@ final class RecordingModel implements StateMachine {
         lastIndex = index;
         state = digest;
         entries = count;
-        sim.note(new Event.Adopted(self, lastIndex, state));
+        sim.recordEvent(new Event.Adopted(self, lastIndex, state));
     }
 
     @Override
     public void stop() {
         isStopped = true;
-        sim.note(new Event.Stopped(self));
+        sim.recordEvent(new Event.Stopped(self));
     }
 
     private void record(Entry entry, SubmissionTag tag) {
-        sim.note(new Event.Delivered(self, tag, entry.index(), 1, entry.epoch(), state));
+        sim.recordEvent(new Event.Delivered(self, tag, entry.index(), 1, entry.epoch(), state));
     }
 
     private SubmissionTag read(Entry entry) {

@@ -90,7 +90,7 @@ public record Schedule(
     }
 
     /** Returns a copy with these additional faults. */
-    public Schedule alsoFaults(List<Timed> more) {
+    public Schedule withExtraFaults(List<Timed> more) {
         List<Timed> all = new ArrayList<>(faults);
         all.addAll(more);
         all.sort(Comparator.comparingLong(Timed::atMillis));

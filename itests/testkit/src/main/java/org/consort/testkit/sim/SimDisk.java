@@ -156,7 +156,7 @@ final class SimDisk implements Disk {
     }
 
     /** Zeroes or cuts off the end of the last log file. */
-    void loseEnd(boolean isTruncated) {
+    void damageLogTail(boolean isTruncated) {
         files.keySet().stream()
                 .filter(name -> name.matches("[0-9-]+\\.log"))
                 .max(Comparator.naturalOrder())

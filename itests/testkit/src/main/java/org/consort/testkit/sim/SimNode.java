@@ -156,7 +156,7 @@ final class SimNode {
     void leave() {
         leaving = true;
         silent = true;
-        sim.note(new Event.Leaving(known));
+        sim.recordEvent(new Event.Leaving(known));
         process.simThread(() -> {}).post(() -> group.leave());
     }
 
@@ -263,7 +263,7 @@ final class SimNode {
         }
         open++;
         long asked = sim.context().clock.nowNanos();
-        sim.note(new Event.Asked(self, token));
+        sim.recordEvent(new Event.ReadRequested(self, token));
         if (readRandom.chance(0.5)) {
             Outcome.of(group.readPoint())
                     .thenAccept(outcome -> onReadOutcome(self, token, timed(true, asked, outcome)));
@@ -275,10 +275,10 @@ final class SimNode {
     private void onReadOutcome(MemberId self, long token, Outcome<Receipt> outcome) {
         open--;
         if (process.runs()) {
-            sim.note(
+            sim.recordEvent(
                     outcome instanceof Outcome.Done<Receipt> read
                             ? new Event.Read(self, token, read.receipt().index())
-                            : new Event.Unread(self, token));
+                            : new Event.ReadRejected(self, token));
         }
     }
 
@@ -296,7 +296,7 @@ final class SimNode {
         SubmissionTag tag = new SubmissionTag(origin, level, number);
         ByteBuffer payload = Payloads.of(tag, random.below(load.bytes() + 1));
         long asked = sim.context().clock.nowNanos();
-        sim.note(new Event.Submitted(origin, tag));
+        sim.recordEvent(new Event.Submitted(origin, tag));
         open++;
         recorder().context().submit(payload, level).thenAccept(outcome -> settled(tag, timed(false, asked, outcome)));
     }
@@ -310,7 +310,7 @@ final class SimNode {
     private void settled(SubmissionTag tag, Outcome<?> outcome) {
         open--;
         if (process.runs()) {
-            sim.note(new Event.Settled(tag.origin(), tag, outcome));
+            sim.recordEvent(new Event.Settled(tag.origin(), tag, outcome));
         }
     }
 }

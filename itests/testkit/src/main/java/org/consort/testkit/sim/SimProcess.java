@@ -129,7 +129,7 @@ final class SimProcess {
 
     void restoreSpeed() {
         diskNanos = 0;
-        simThreads.forEach(SimThread::hurry);
+        simThreads.forEach(SimThread::restoreSpeed);
     }
 
     /** Runs this at the k-th send from now on. */

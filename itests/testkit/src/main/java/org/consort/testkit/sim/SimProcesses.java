@@ -92,7 +92,7 @@ final class SimProcesses {
         return Optional.ofNullable(ended.get(id));
     }
 
-    boolean isEvidentlyDead(MemberId peer) {
+    boolean hasCrashEvidence(MemberId peer) {
         MinimalHost now = hosts.get(peer.name());
         boolean replaced = now != null && now.id().succeeds(peer);
         boolean runs = now != null && now.id().equals(peer);
@@ -104,7 +104,7 @@ final class SimProcesses {
         haveFaultsEnded = true;
     }
 
-    boolean atRest() {
+    boolean isQuiescent() {
         return returning.isEmpty()
                 && (hosts().stream().allMatch(host -> whyNotQuiescent(host).isEmpty()) || isBlocked());
     }
@@ -112,9 +112,9 @@ final class SimProcesses {
     void report() {
         for (MinimalHost host : hosts()) {
             Optional<String> trouble = isBlocked() ? Optional.empty() : whyNotQuiescent(host);
-            Event.Rest calmly = isBlocked() ? Event.Rest.BLOCKED : Event.Rest.SETTLED;
-            Event.Rest rest = trouble.isPresent() ? Event.Rest.RESTLESS : calmly;
-            sim.history().add(new Event.Stood(host.id(), rest, trouble.orElse("at rest")));
+            Event.Status calmly = isBlocked() ? Event.Status.BLOCKED : Event.Status.SETTLED;
+            Event.Status rest = trouble.isPresent() ? Event.Status.UNSETTLED : calmly;
+            sim.history().add(new Event.FinalState(host.id(), rest, trouble.orElse("at rest")));
         }
     }
 
@@ -163,18 +163,18 @@ final class SimProcesses {
 
     private boolean isBlocked() {
         List<SurvivalPolicy.Left> left = sim.members().stream().map(this::left).toList();
-        return left.isEmpty() || sim.survival().mayStandStill(left);
+        return left.isEmpty() || sim.survival().mayStall(left);
     }
 
     private SurvivalPolicy.Left left(MinimalHost member) {
         View view = member.view().orElseThrow();
-        Set<MemberId> seenOff = new HashSet<>();
+        Set<MemberId> diedInContact = new HashSet<>();
         view.members().stream()
                 .map(Member::id)
                 .filter(this::allWereInContactWith)
-                .forEach(seenOff::add);
+                .forEach(diedInContact::add);
         return new SurvivalPolicy.Left(
-                member.id(), view, seenOff, member.machine().statistics());
+                member.id(), view, diedInContact, member.machine().statistics());
     }
 
     /** All remaining members know that it took part in no decision without them. */

@@ -40,11 +40,11 @@ final class SimReader {
         }
         long asked = ++token;
         open++;
-        sim.history().add(new Event.Asked(host.id(), asked));
+        sim.history().add(new Event.ReadRequested(host.id(), asked));
         host.call("readIndex", () -> {
             if (!host.machine().readIndex(asked, host.now())) {
                 open--;
-                sim.history().add(new Event.Unread(host.id(), asked));
+                sim.history().add(new Event.ReadRejected(host.id(), asked));
             }
         });
     }

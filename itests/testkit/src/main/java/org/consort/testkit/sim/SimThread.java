@@ -47,7 +47,7 @@ public final class SimThread {
     }
 
     /** Ends every pause and slowdown. */
-    public void hurry() {
+    public void restoreSpeed() {
         freeAtNanos = clock.nowNanos();
         costNanos = 0;
         scheduled = false;

@@ -17,14 +17,14 @@ public interface SurvivalPolicy {
      * A remaining member.
      *
      * @param view its current view
-     * @param seenOff members of the view that have died, and are known to have taken part in no decision without the remaining ones
+     * @param diedInContact members of the view that have died, and are known to have taken part in no decision without the remaining ones
      * @param statistics the statistics of its protocol
      */
-    record Left(MemberId id, View view, Set<MemberId> seenOff, Map<String, String> statistics) {
+    record Left(MemberId id, View view, Set<MemberId> diedInContact, Map<String, String> statistics) {
 
         /** Copies the collections. */
         public Left {
-            seenOff = Set.copyOf(seenOff);
+            diedInContact = Set.copyOf(diedInContact);
             statistics = Map.copyOf(statistics);
         }
     }
@@ -34,5 +34,5 @@ public interface SurvivalPolicy {
      *
      * @param left all live members, at least one
      */
-    boolean mayStandStill(List<Left> left);
+    boolean mayStall(List<Left> left);
 }

@@ -31,7 +31,7 @@ public final class VirtualClock {
     }
 
     /** True if the limit is reached and no more tasks run. */
-    public boolean isSpent() {
+    public boolean isExhausted() {
         return ran >= limit;
     }
 
@@ -57,7 +57,7 @@ public final class VirtualClock {
 
     /** Runs all tasks that are due up to a time, and advances the clock to that time. */
     public void runUntil(long untilNanos) {
-        while (!isSpent() && !queue.isEmpty() && queue.peek().atNanos() <= untilNanos) {
+        while (!isExhausted() && !queue.isEmpty() && queue.peek().atNanos() <= untilNanos) {
             Due due = queue.remove();
             nowNanos = due.atNanos();
             ran++;

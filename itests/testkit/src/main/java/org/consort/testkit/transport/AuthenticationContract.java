@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Test;
 public interface AuthenticationContract extends UsesTestBed {
 
     /** Opens a transport without authentication, at a free address of this machine. */
-    Transport bare();
+    Transport openUnauthenticated();
 
     private Transport transport() {
-        return bed().keep(bare());
+        return bed().keep(openUnauthenticated());
     }
 
     /** A member of the group {@code g}, on a transport that may be secured. */
@@ -28,7 +28,7 @@ public interface AuthenticationContract extends UsesTestBed {
     default void members_with_one_secret_are_linked_and_greet_each_other() {
         TestMember a = member(SecureTransports.encrypted(transport(), "right"), "a");
         TestMember b = member(SecureTransports.encrypted(transport(), "right"), "b");
-        a.act(open -> open.greet(b.address()));
+        a.runOnChannel(open -> open.greet(b.address()));
         a.until("greeted " + b.address() + " b#1");
         a.link(b);
         b.link(a);
@@ -58,9 +58,9 @@ public interface AuthenticationContract extends UsesTestBed {
     }
 
     private void denied(TestMember a, TestMember b) {
-        a.act(open -> open.greet(b.address()));
+        a.runOnChannel(open -> open.greet(b.address()));
         a.until("refused " + b.address() + " DENIED");
-        a.act(open -> open.connect(b.id(), b.address()));
+        a.runOnChannel(open -> open.connect(b.id(), b.address()));
         a.until("refused " + b.address() + " DENIED", 2);
         assertEquals(0, a.count("greeted") + a.count("up") + b.count("inUp"));
         assertEquals(0, a.count("crashed") + b.count("crashed"));
@@ -116,7 +116,7 @@ public interface AuthenticationContract extends UsesTestBed {
         TestMember a = member(transport(), "a");
         TestMember b = member(transport(), "b");
         a.link(b);
-        b.act(open -> open.cut(a.id(), "it is to"));
+        b.runOnChannel(open -> open.cut(a.id(), "it is to"));
         b.until("inDown a#1");
         a.until("down b#1");
         b.until("inUp a#1", 2);

@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 public interface Await {
 
     /** Signals that a condition may have changed. Callable from any thread. */
-    void stir();
+    void signal();
 
     /**
      * Waits until the condition holds.
@@ -29,11 +29,11 @@ public interface Await {
 
     /** Waits in real time. */
     static Await real(long limitMillis) {
-        Semaphore stirred = new Semaphore(0);
+        Semaphore signals = new Semaphore(0);
         return new Await() {
             @Override
-            public void stir() {
-                stirred.release();
+            public void signal() {
+                signals.release();
             }
 
             @Override
@@ -50,8 +50,8 @@ public interface Await {
             private void await() {
                 try {
                     // The timeout covers conditions whose changes nobody signals.
-                    if (stirred.tryAcquire(20, TimeUnit.MILLISECONDS)) {
-                        stirred.drainPermits();
+                    if (signals.tryAcquire(20, TimeUnit.MILLISECONDS)) {
+                        signals.drainPermits();
                     }
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();

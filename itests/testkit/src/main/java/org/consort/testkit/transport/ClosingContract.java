@@ -25,7 +25,7 @@ public interface ClosingContract extends UsesTestBed {
         b.close();
         a.until("down b#1");
         a.until("inDown b#1");
-        assertEquals(Offer.CLOSED, b.say(a, "?"));
+        assertEquals(Offer.CLOSED, b.offerText(a, "?"));
         a.until("refused " + b.address() + " NO_SUCH_GROUP");
         assertEquals(0, a.count("crashed"));
     }
@@ -50,7 +50,7 @@ public interface ClosingContract extends UsesTestBed {
         TestMember b = bed().member("b");
         a.link(b);
         for (int i = 0; i < 100; i++) {
-            assertEquals(Offer.ACCEPTED, a.say(b, "frame " + i));
+            assertEquals(Offer.ACCEPTED, a.offerText(b, "frame " + i));
         }
         a.close();
         b.until("inDown a#1");
@@ -68,7 +68,7 @@ public interface ClosingContract extends UsesTestBed {
         TestMember again = bed().member(there, "g", new MemberId("b", 1));
         a.until("up b#1", 2);
         again.until("inUp a#1");
-        assertEquals(Offer.ACCEPTED, a.say(again, "welcome back"));
+        assertEquals(Offer.ACCEPTED, a.offerText(again, "welcome back"));
         again.untilFrames(1);
         assertEquals(0, a.count("crashed"));
     }

@@ -16,10 +16,10 @@ public interface EvidenceContract extends UsesTestBed {
     default void a_later_incarnation_that_answers_proves_the_earlier_dead() {
         TestMember a = bed().member("a");
         TestMember b = bed().member(bed().transport(), "g", new MemberId("b", 2));
-        a.act(open -> open.connect(new MemberId("b", 1), b.address()));
+        a.runOnChannel(open -> open.connect(new MemberId("b", 1), b.address()));
         a.until("crashed b#1 NEW_INCARNATION");
         TestMember c = bed().member("c");
-        c.act(open -> open.connect(new MemberId("b", 3), b.address()));
+        c.runOnChannel(open -> open.connect(new MemberId("b", 3), b.address()));
         c.until("refused " + b.address() + " OTHER_MEMBER");
         assertEquals(0, c.count("crashed"), "an earlier incarnation proves nothing");
         assertEquals(1, a.count("crashed"), "reported once");
@@ -37,7 +37,7 @@ public interface EvidenceContract extends UsesTestBed {
         a.until("inUp b#1");
         keepSending(earlier, a.id(), isSending);
 
-        a.act(open -> open.connect(earlier.id(), later.address()));
+        a.runOnChannel(open -> open.connect(earlier.id(), later.address()));
         a.until("refused " + later.address() + " OTHER_MEMBER");
         assertFalse(a.events().contains(dead), "its frames are still arriving");
         isSending.set(false);

@@ -29,7 +29,7 @@ public interface FlowContract extends UsesTestBed {
         b.take((from, slab, offset, length) -> {
             Await.latch(recovered);
             received.incrementAndGet();
-            bed().await().stir();
+            bed().await().signal();
         });
         int size = 64 * 1024;
         Slab slab = Slab.of(ByteBuffer.allocateDirect(size));
@@ -62,7 +62,7 @@ public interface FlowContract extends UsesTestBed {
         while (a.offer(b.id(), new Frame().putRange(slab, 0, 64 * 1024)) == Offer.ACCEPTED) {
             assertEquals(0, a.count("down"));
         }
-        assertEquals(Offer.ACCEPTED, a.say(c, "you are not stalled"));
+        assertEquals(Offer.ACCEPTED, a.offerText(c, "you are not stalled"));
         c.untilFrames(1);
         recovered.countDown();
         a.until("writable b#1");
@@ -79,13 +79,13 @@ public interface FlowContract extends UsesTestBed {
         while (a.offer(b.id(), new Frame().putRange(slab, 0, 64 * 1024)) == Offer.ACCEPTED) {
             assertEquals(0, a.count("down"));
         }
-        a.act(open -> {
+        a.runOnChannel(open -> {
             open.disconnect(b.id());
             open.connect(b.id(), b.address());
         });
         bed().await().until("only the owner holds the slab", () -> a.call(slab::holders) == 1);
         recovered.countDown();
         a.until("up b#1", 2);
-        assertEquals(Offer.ACCEPTED, a.say(b, "again"));
+        assertEquals(Offer.ACCEPTED, a.offerText(b, "again"));
     }
 }

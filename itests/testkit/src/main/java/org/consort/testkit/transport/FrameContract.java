@@ -64,11 +64,11 @@ public interface FrameContract extends UsesTestBed {
         b.take((from, slab, offset, length) -> kept.add(slab.retain()));
         Slab sent = Slab.of(noise(100_000, 1, true));
         assertEquals(Offer.ACCEPTED, a.offer(b.id(), new Frame().putRange(sent, 0, 100_000)));
-        a.say(b, "small");
+        a.offerText(b, "small");
         bed().await().until("both frames", () -> b.call(kept::size) == 2);
         for (TestMember each : List.of(a, b)) {
             AtomicBoolean done = new AtomicBoolean();
-            each.act(channel -> channel.releaseSlabs()
+            each.runOnChannel(channel -> channel.releaseSlabs()
                     .thenRun(() -> done.set(channel.thread().isCurrent())));
             bed().await().until("it has released its slabs, on its thread", done::get);
         }
@@ -76,7 +76,7 @@ public interface FrameContract extends UsesTestBed {
         long frames =
                 b.call(() -> kept.stream().distinct().mapToInt(Slab::holders).sum());
         assertEquals(2, frames, "only the handler holds them");
-        assertEquals(Offer.ACCEPTED, a.say(b, "more"));
+        assertEquals(Offer.ACCEPTED, a.offerText(b, "more"));
         bed().await().until("one more frame", () -> b.call(kept::size) == 3);
         assertFalse(kept.subList(0, 2).contains(kept.get(2)));
         b.call(() -> {
@@ -127,7 +127,7 @@ public interface FrameContract extends UsesTestBed {
         TestMember b = bed().member("b");
         a.link(b);
         Slab slab = Slab.of(noise(200_000, 5, true));
-        a.act(open -> {
+        a.runOnChannel(open -> {
             for (int i = 0; i < 10; i++) {
                 open.offer(b.id(), new Frame().putRange(slab, 0, 200_000));
             }
@@ -148,7 +148,7 @@ public interface FrameContract extends UsesTestBed {
             kept.add(slab.retain());
             places.add(offset);
             copies.add(copy(slab.bytes(), offset, length));
-            bed().await().stir();
+            bed().await().signal();
         });
         int count = 200;
         for (int i = 0; i < count; i++) {
@@ -156,7 +156,7 @@ public interface FrameContract extends UsesTestBed {
             assertEquals(Offer.ACCEPTED, a.offer(b.id(), new Frame().putRange(Slab.of(noise(size, i, true)), 0, size)));
         }
         bed().await().until("all frames are kept", () -> b.call(copies::size) == count);
-        b.act(open -> {
+        b.runOnChannel(open -> {
             for (int i = 0; i < count; i++) {
                 byte[] expected = copies.get(i);
                 assertArrayEquals(expected, copy(kept.get(i).bytes(), places.get(i), expected.length), "frame " + i);
@@ -196,7 +196,7 @@ public interface FrameContract extends UsesTestBed {
         int size = TestBed.FRAME_LIMIT_BYTES + 1;
         Slab slab = Slab.of(ByteBuffer.allocateDirect(size));
         assertThrows(IllegalArgumentException.class, () -> a.offer(b.id(), new Frame().putRange(slab, 0, size)));
-        assertEquals(Offer.ACCEPTED, a.say(b, "the link is up"));
+        assertEquals(Offer.ACCEPTED, a.offerText(b, "the link is up"));
         b.untilFrames(1);
     }
 
@@ -208,19 +208,19 @@ public interface FrameContract extends UsesTestBed {
         for (int burst = 0; burst < 10; burst++) {
             int first = burst * 64;
             int links = burst + 1;
-            a.act(open -> {
+            a.runOnChannel(open -> {
                 for (int i = first; i < first + 64; i++) {
                     open.offer(b.id(), new Frame().putInt(i));
                 }
             });
-            a.act(open -> {
+            a.runOnChannel(open -> {
                 open.disconnect(b.id());
                 open.connect(b.id(), b.address());
             });
             a.until("up b#1", links + 1);
             b.until("inUp a#1", links + 1);
         }
-        a.say(b, "last");
+        a.offerText(b, "last");
         bed().await().until("the last frame arrives", () -> b.texts().contains("last"));
         int before = -1;
         for (byte[] frame : b.frames().subList(0, b.frames().size() - 1)) {

@@ -21,7 +21,7 @@ public interface GreetingContract extends UsesTestBed {
     default void an_address_tells_who_is_there_without_a_link() {
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
-        a.act(open -> open.greet(b.address()));
+        a.runOnChannel(open -> open.greet(b.address()));
         a.until("greeted " + b.address() + " b#1");
         assertEquals(0, b.count("inUp"));
         assertEquals(0, a.count("up"));
@@ -33,7 +33,7 @@ public interface GreetingContract extends UsesTestBed {
         String address = gone.address();
         gone.close();
         TestMember a = bed().member("a");
-        a.act(open -> open.greet(address));
+        a.runOnChannel(open -> open.greet(address));
         a.until("refused " + address + " NOBODY");
         assertEquals(0, a.count("crashed"), "no link was ever up");
     }
@@ -43,7 +43,7 @@ public interface GreetingContract extends UsesTestBed {
         Transport there = bed().transport();
         bed().member(there, "other", new MemberId("b", 1));
         TestMember a = bed().member("a");
-        a.act(open -> open.greet(there.address()));
+        a.runOnChannel(open -> open.greet(there.address()));
         a.until("refused " + there.address() + " NO_SUCH_GROUP");
     }
 
@@ -51,9 +51,9 @@ public interface GreetingContract extends UsesTestBed {
     default void a_second_node_of_the_same_name_is_refused() {
         TestMember a = bed().member("a");
         TestMember twin = bed().member(bed().transport(), "g", new MemberId("a", 2));
-        a.act(open -> open.greet(twin.address()));
+        a.runOnChannel(open -> open.greet(twin.address()));
         a.until("refused " + twin.address() + " SAME_NAME");
-        twin.act(open -> open.connect(a.id(), a.address()));
+        twin.runOnChannel(open -> open.connect(a.id(), a.address()));
         twin.until("refused " + a.address() + " SAME_NAME");
         assertEquals(0, a.count("inUp"));
         assertEquals(0, a.count("crashed") + twin.count("crashed"));
@@ -81,7 +81,7 @@ public interface GreetingContract extends UsesTestBed {
     @Test
     default void an_own_address_is_noticed() {
         TestMember a = bed().member("a");
-        a.act(open -> open.greet(a.address()));
+        a.runOnChannel(open -> open.greet(a.address()));
         a.until("refused " + a.address() + " SELF");
     }
 
@@ -89,7 +89,7 @@ public interface GreetingContract extends UsesTestBed {
     default void nonsense_for_an_address_is_refused_and_harms_nothing() {
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
-        a.act(open -> open.greet("no address at all"));
+        a.runOnChannel(open -> open.greet("no address at all"));
         a.until("refused no address at all");
         a.link(b);
     }

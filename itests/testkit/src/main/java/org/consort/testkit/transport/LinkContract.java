@@ -19,7 +19,7 @@ public interface LinkContract extends UsesTestBed {
         a.link(b);
         assertEquals(List.of("opened", "up b#1"), a.events());
         assertEquals(List.of("opened", "inUp a#1"), b.events());
-        assertEquals(Offer.UNREACHABLE, b.say(a, "there is no way back"));
+        assertEquals(Offer.UNREACHABLE, b.offerText(a, "there is no way back"));
     }
 
     @Test
@@ -28,9 +28,9 @@ public interface LinkContract extends UsesTestBed {
         TestMember b = bed().member("b");
         a.link(b);
         b.link(a);
-        a.act(open -> open.disconnect(b.id()));
+        a.runOnChannel(open -> open.disconnect(b.id()));
         b.until("inDown a#1");
-        assertEquals(Offer.ACCEPTED, b.say(a, "still here"));
+        assertEquals(Offer.ACCEPTED, b.offerText(a, "still here"));
         a.untilFrames(1);
         assertEquals(0, b.count("down"));
     }
@@ -40,7 +40,7 @@ public interface LinkContract extends UsesTestBed {
         Transport there = bed().transport();
         TestMember a = bed().member("a");
         MemberId later = new MemberId("b", 1);
-        a.act(open -> open.connect(later, there.address()));
+        a.runOnChannel(open -> open.connect(later, there.address()));
         a.until("refused " + there.address() + " NO_SUCH_GROUP");
         TestMember b = bed().member(there, "g", later);
         a.until("up b#1");
@@ -53,9 +53,9 @@ public interface LinkContract extends UsesTestBed {
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
         a.link(b);
-        a.act(open -> open.disconnect(b.id()));
+        a.runOnChannel(open -> open.disconnect(b.id()));
         b.until("inDown a#1");
-        assertEquals(Offer.UNREACHABLE, a.say(b, "?"));
+        assertEquals(Offer.UNREACHABLE, a.offerText(b, "?"));
         TestMember c = bed().member("c");
         a.link(c);
         assertEquals(List.of("opened", "up b#1", "up c#1"), a.events());
@@ -67,12 +67,12 @@ public interface LinkContract extends UsesTestBed {
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
         a.link(b);
-        a.act(open -> open.disconnect(b.id()));
+        a.runOnChannel(open -> open.disconnect(b.id()));
         b.until("inDown a#1");
         a.connect(b);
         a.until("up b#1", 2);
         b.until("inUp a#1", 2);
-        assertEquals(Offer.ACCEPTED, a.say(b, "again"));
+        assertEquals(Offer.ACCEPTED, a.offerText(b, "again"));
         b.untilFrames(1);
     }
 
@@ -80,7 +80,7 @@ public interface LinkContract extends UsesTestBed {
     default void a_link_to_another_member_than_the_one_that_answers_never_stands() {
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
-        a.act(open -> open.connect(new MemberId("x", 1), b.address()));
+        a.runOnChannel(open -> open.connect(new MemberId("x", 1), b.address()));
         a.until("refused " + b.address() + " OTHER_MEMBER");
         assertEquals(0, b.count("inUp"));
         assertEquals(0, a.count("crashed"), "another name proves nothing");
@@ -91,10 +91,10 @@ public interface LinkContract extends UsesTestBed {
         TestMember elsewhere = bed().member("elsewhere");
         TestMember a = bed().member("a");
         TestMember b = bed().member("b");
-        a.act(open -> open.connect(b.id(), elsewhere.address()));
+        a.runOnChannel(open -> open.connect(b.id(), elsewhere.address()));
         a.until("refused " + elsewhere.address() + " OTHER_MEMBER");
         a.link(b);
-        a.act(open -> open.connect(b.id(), elsewhere.address()));
+        a.runOnChannel(open -> open.connect(b.id(), elsewhere.address()));
         a.until("down b#1");
         b.until("inDown a#1");
     }
@@ -109,15 +109,15 @@ public interface LinkContract extends UsesTestBed {
         TestMember b2 = bed().member(right, "two", new MemberId("b", 1));
         a1.link(b1);
         a2.link(b2);
-        assertEquals(Offer.ACCEPTED, a1.say(b1, "for one"));
-        assertEquals(Offer.ACCEPTED, a2.say(b2, "for two"));
+        assertEquals(Offer.ACCEPTED, a1.offerText(b1, "for one"));
+        assertEquals(Offer.ACCEPTED, a2.offerText(b2, "for two"));
         b1.untilFrames(1);
         b2.untilFrames(1);
         assertEquals(List.of("for one"), b1.texts());
         assertEquals(List.of("for two"), b2.texts());
         b1.close();
         a1.until("down b#1");
-        assertEquals(Offer.ACCEPTED, a2.say(b2, "goes on"));
+        assertEquals(Offer.ACCEPTED, a2.offerText(b2, "goes on"));
         b2.untilFrames(2);
         assertNotEquals(left.address(), right.address());
     }
@@ -132,7 +132,7 @@ public interface LinkContract extends UsesTestBed {
                 if (from != to) {
                     from.until("up " + to.id());
                     to.until("inUp " + from.id());
-                    assertEquals(Offer.ACCEPTED, from.say(to, "hello"));
+                    assertEquals(Offer.ACCEPTED, from.offerText(to, "hello"));
                 }
             }
         }

@@ -65,7 +65,7 @@ public abstract class ProcessContract {
         ChildProcess made = new ChildProcess(getClass(), member.address());
         others.add(made);
         String address = made.awaitAddress();
-        member.act(open -> open.connect(ChildProcess.CHILD, address));
+        member.runOnChannel(open -> open.connect(ChildProcess.CHILD, address));
         member.until("up " + ChildProcess.CHILD);
         member.until("inUp " + ChildProcess.CHILD);
         return made;
@@ -108,11 +108,11 @@ public abstract class ProcessContract {
         ChildProcess child = linkedProcess(member);
         String address = child.awaitAddress();
         child.hang();
-        member.act(open -> open.greet(address));
+        member.runOnChannel(open -> open.greet(address));
         member.until("refused " + address + " SILENT");
         assertFalse(member.events().contains("down child#1"));
         child.resume();
-        member.act(open -> open.greet(address));
+        member.runOnChannel(open -> open.greet(address));
         member.until("greeted " + address + " child#1");
         assertEquals(0, member.count("crashed"));
     }
@@ -130,7 +130,7 @@ public abstract class ProcessContract {
             held.countDown();
             Await.latch(released);
         });
-        other.say(member, "hold on");
+        other.offerText(member, "hold on");
         Await.latch(held);
         there.close();
         released.countDown();

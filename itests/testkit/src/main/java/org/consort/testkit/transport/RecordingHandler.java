@@ -75,7 +75,7 @@ public class RecordingHandler implements ChannelHandler {
 
     /** The number of recorded events that begin with this text. */
     public final long count(String event) {
-        return events.stream().filter(told -> told.startsWith(event)).count();
+        return events.stream().filter(each -> each.startsWith(event)).count();
     }
 
     /** Waits until this many frames have been received. */
@@ -89,11 +89,11 @@ public class RecordingHandler implements ChannelHandler {
     }
 
     /** Records an event. Every call of the handler passes through here. An empty text is not kept. */
-    protected void told(String event) {
+    protected void recordEvent(String event) {
         if (!event.isEmpty()) {
             firstNanos.putIfAbsent(event, System.nanoTime());
             events.add(event);
-            await.stir();
+            await.signal();
         }
     }
 
@@ -104,72 +104,72 @@ public class RecordingHandler implements ChannelHandler {
 
     @Override
     public void opened(Channel open) {
-        told("opened");
+        recordEvent("opened");
     }
 
     @Override
     public void linkUp(MemberId peer) {
-        told("up " + peer);
+        recordEvent("up " + peer);
     }
 
     @Override
     public void linkDown(MemberId peer, String why) {
-        told("down " + peer);
+        recordEvent("down " + peer);
     }
 
     @Override
     public void inboundUp(MemberId peer) {
-        told("inUp " + peer);
+        recordEvent("inUp " + peer);
     }
 
     @Override
     public void inboundDown(MemberId peer, String why) {
-        told("inDown " + peer);
+        recordEvent("inDown " + peer);
     }
 
     @Override
     public void frame(MemberId from, Slab slab, int offset, int length) {
-        told("");
+        recordEvent("");
         byte[] copy = new byte[length];
         slab.bytes().get(offset, copy);
         frames.add(copy);
-        await.stir();
+        await.signal();
     }
 
     @Override
     public void burstEnd() {
-        told("");
+        recordEvent("");
         bursts.incrementAndGet();
-        await.stir();
+        await.signal();
     }
 
     @Override
     public void writable(MemberId peer) {
-        told("writable " + peer);
+        recordEvent("writable " + peer);
     }
 
     @Override
     public void crashed(MemberId peer, CrashEvidence evidence) {
-        told("crashed " + peer + " " + evidence);
+        recordEvent("crashed " + peer + " " + evidence);
     }
 
     @Override
     public void reported(MemberId peer, byte[] content) {
-        told("reported " + peer + " " + new String(content, StandardCharsets.UTF_8));
+        recordEvent("reported " + peer + " " + new String(content, StandardCharsets.UTF_8));
     }
 
     @Override
     public void greeted(String address, MemberId peer) {
-        told("greeted " + address + " " + peer);
+        recordEvent("greeted " + address + " " + peer);
     }
 
     @Override
     public void refused(String address, ConnectFailure refusal, String why) {
-        told("refused " + address + " " + refusal);
+        recordEvent("refused " + address + " " + refusal);
     }
 
     @Override
     public void deadline(long nowNanos) {
-        told("deadline");
+        recordEvent("deadline");
     }
 }

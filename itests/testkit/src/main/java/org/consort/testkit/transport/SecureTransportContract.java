@@ -7,6 +7,6 @@ public abstract class SecureTransportContract extends TransportContract implemen
 
     @Override
     protected final Transport open() {
-        return SecureTransports.encrypted(bare(), "the contract's secret");
+        return SecureTransports.encrypted(openUnauthenticated(), "the contract's secret");
     }
 }

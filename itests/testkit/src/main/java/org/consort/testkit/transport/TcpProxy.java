@@ -54,12 +54,12 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     /** What was sent to the forwarded address so far, piece by piece. */
-    public List<byte[]> there() {
+    public List<byte[]> captured() {
         return there;
     }
 
     /** Whether a text was sent over it, in either direction. */
-    public boolean saw(String text) {
+    public boolean hasCaptured(String text) {
         return text(there).contains(text) || text(back).contains(text);
     }
 
@@ -71,7 +71,7 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     /** Changes the last bit of the next piece that is sent to the forwarded address. */
-    public void flipNext() {
+    public void corruptNext() {
         flip.set(true);
     }
 

@@ -87,7 +87,7 @@ public final class TestMember extends RecordingHandler {
             } finally {
                 withinMethod = false;
                 done.set(1);
-                await.stir();
+                await.signal();
             }
         });
         await.until("a task of " + id.name() + " runs", () -> done.get() == 1);
@@ -99,7 +99,7 @@ public final class TestMember extends RecordingHandler {
     }
 
     /** Runs a task with the channel on its thread, and waits for it. */
-    public void act(Consumer<Channel> task) {
+    public void runOnChannel(Consumer<Channel> task) {
         call(() -> {
             task.accept(channel);
             return true;
@@ -108,7 +108,7 @@ public final class TestMember extends RecordingHandler {
 
     /** Maintains a link to another member. */
     public TestMember connect(TestMember other) {
-        act(open -> open.connect(other.id, other.address()));
+        runOnChannel(open -> open.connect(other.id, other.address()));
         return this;
     }
 
@@ -121,7 +121,7 @@ public final class TestMember extends RecordingHandler {
     }
 
     /** Offers a text. */
-    public Offer say(TestMember other, String text) {
+    public Offer offerText(TestMember other, String text) {
         return offer(other.id, new Frame().putCopy(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8))));
     }
 
@@ -133,7 +133,7 @@ public final class TestMember extends RecordingHandler {
     /** Closes the channel. Any later call of the handler is a violation. */
     public void close() {
         if (!closed) {
-            act(open -> {
+            runOnChannel(open -> {
                 open.close();
                 closed = true;
             });
@@ -141,7 +141,7 @@ public final class TestMember extends RecordingHandler {
     }
 
     @Override
-    protected void told(String event) {
+    protected void recordEvent(String event) {
         if (!channelIsCurrent()) {
             violations.add("'" + event + "' on another thread: "
                     + Thread.currentThread().getName());
@@ -155,7 +155,7 @@ public final class TestMember extends RecordingHandler {
         if (closed) {
             violations.add("'" + event + "' after close");
         }
-        super.told(event);
+        super.recordEvent(event);
     }
 
     private boolean channelIsCurrent() {
@@ -186,7 +186,7 @@ public final class TestMember extends RecordingHandler {
         if (other == null) {
             super.frame(from, slab, offset, length);
         } else {
-            told("");
+            recordEvent("");
             other.take(from, slab, offset, length);
         }
     }

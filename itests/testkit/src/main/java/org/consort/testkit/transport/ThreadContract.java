@@ -86,13 +86,13 @@ public interface ThreadContract extends UsesTestBed {
         TestMember a = bed().member("a");
         GroupThread thread = a.channel().thread();
         AtomicLong due = new AtomicLong();
-        a.act(open -> {
+        a.runOnChannel(open -> {
             due.set(thread.nowNanos() + 30_000_000);
             thread.wakeAt(due.get());
         });
         a.until("deadline");
         assertTrue(a.call(() -> thread.nowNanos() - due.get()) >= 0);
-        a.act(open -> thread.wakeAt(thread.nowNanos() + 1_000_000));
+        a.runOnChannel(open -> thread.wakeAt(thread.nowNanos() + 1_000_000));
         a.until("deadline", 2);
         assertEquals(2, a.count("deadline"));
     }
@@ -102,19 +102,19 @@ public interface ThreadContract extends UsesTestBed {
         TestMember a = bed().member("a");
         GroupThread thread = a.channel().thread();
         AtomicLong due = new AtomicLong();
-        a.act(open -> {
+        a.runOnChannel(open -> {
             thread.wakeAt(thread.nowNanos() + 1_000_000);
             due.set(thread.nowNanos() + 60_000_000);
             thread.wakeAt(due.get());
         });
         a.until("deadline");
         assertTrue(a.call(() -> thread.nowNanos() - due.get()) >= 0, "the later timer replaces the earlier one");
-        a.act(open -> {
+        a.runOnChannel(open -> {
             thread.wakeAt(thread.nowNanos() + 3_600_000_000_000L);
             thread.wakeAt(thread.nowNanos() + 1_000_000);
         });
         a.until("deadline", 2);
-        a.act(open -> {
+        a.runOnChannel(open -> {
             thread.wakeAt(thread.nowNanos() + 1_000_000);
             thread.wakeAt(Long.MAX_VALUE);
         });
@@ -126,7 +126,7 @@ public interface ThreadContract extends UsesTestBed {
     @Test
     default void an_alarm_in_the_past_rings_at_once() {
         TestMember a = bed().member("a");
-        a.act(open -> a.channel().thread().wakeAt(a.channel().thread().nowNanos() - 1));
+        a.runOnChannel(open -> a.channel().thread().wakeAt(a.channel().thread().nowNanos() - 1));
         a.until("deadline");
     }
 }

@@ -47,7 +47,7 @@ public final class UdpProxy implements AutoCloseable {
     }
 
     /** The datagrams that were to be forwarded so far, as they were sent. */
-    public List<byte[]> there() {
+    public List<byte[]> captured() {
         return there;
     }
 

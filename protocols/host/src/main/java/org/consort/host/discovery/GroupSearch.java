@@ -279,15 +279,15 @@ public final class GroupSearch {
     }
 
     /** Whether members that this node does not know have had the time to contact it. */
-    public boolean hasListened(long nowNanos) {
+    public boolean isContactWaitOver(long nowNanos) {
         return nowNanos - firstRoundNanos >= foundDelayNanos;
     }
 
     // ---- addresses
 
     /** Adds the address of a node that may have the group's state, as this node or another one remembers. */
-    public void seek(String address) {
-        seeds.seek(normalize(address)).filter(made -> inRound).ifPresent(this::greet);
+    public void addCandidate(String address) {
+        seeds.addCandidate(normalize(address)).filter(made -> inRound).ifPresent(this::greet);
     }
 
     /** Adds an address where the group may be. */
@@ -299,7 +299,7 @@ public final class GroupSearch {
     public void learnFrom(JoinResponse response) {
         boolean isFromMember = !response.transport().isEmpty();
         if (!isFromMember && !discovery.looksUp()) {
-            response.addresses().forEach(this::seek);
+            response.addresses().forEach(this::addCandidate);
         } else {
             response.addresses().forEach(address -> learn(normalize(address)));
         }
@@ -310,7 +310,7 @@ public final class GroupSearch {
      * the group itself. Where seeds are looked up, nodes may know different ones. So this node passes the addresses of those that have asked on to those that
      * ask later.
      */
-    public List<String> met(Member asking) {
+    public List<String> onJoinRequest(Member asking) {
         List<String> others = discovery.looksUp()
                 ? addresses()
                 : seeds.responsive().map(seed -> addressOf(seed).toString()).toList();
@@ -319,7 +319,7 @@ public final class GroupSearch {
             if (discovery.looksUp()) {
                 learn(seedAddress);
             } else {
-                seek(address.toString());
+                addCandidate(address.toString());
             }
             seeds.askAgain(seedAddress).filter(seed -> inRound).ifPresent(this::greet);
         }

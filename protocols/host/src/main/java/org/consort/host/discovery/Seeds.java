@@ -145,7 +145,7 @@ public final class Seeds {
     }
 
     /** Adds an address where a member of the last view was, or a node that has asked this one. */
-    Optional<Seed> seek(String address) {
+    Optional<Seed> addCandidate(String address) {
         Optional<Seed> made = learn(address);
         made.ifPresent(seed -> seed.mayHaveMoved = true);
         return made;
@@ -253,7 +253,7 @@ public final class Seeds {
     public Map<String, StateCopy> copies() {
         Map<String, StateCopy> copies = new HashMap<>();
         for (Seed seed : all.values()) {
-            // A node that turns this one away may have the group, even if it has not said so.
+            // A node that refuses this one may have the group, even if it has not said so.
             StateCopy copy = seed.status == Status.TURNED_AWAY ? StateCopy.log(0) : seed.copy;
             String name = seed.id
                     .map(MemberId::name)
@@ -298,7 +298,7 @@ public final class Seeds {
      * Answers another node that asks whether this node would found the group. The other node relies on a "no" for a
      * while, so this node then needs another round.
      */
-    public boolean founds() {
+    public boolean mayFound() {
         boolean first = quorum == 0 && isFirst();
         declined |= first && hidden;
         return first && !hidden;
@@ -336,7 +336,7 @@ public final class Seeds {
      * Advice for a group whose state is lost. It names {@code found=always} only if no node has answered: otherwise several nodes would print it, and
      * an operator who followed them all could found several groups.
      */
-    public String lastResort() {
+    public String lostStateAdvice() {
         return quorum > 0
                         || all.values().stream()
                                 .anyMatch(seed -> seed.status == Status.NOT_IN || !seed.remedy.isEmpty())
@@ -355,6 +355,6 @@ public final class Seeds {
                         + ", founds the group once all of its seeds have answered, provided that it"
                         + " is first in its own list: give all nodes the same seeds in the same order"
                 : "this node is not the first seed, so it does not found the group: start " + first
-                        + ", or correct 'seeds' if no node should be at that address" + lastResort();
+                        + ", or correct 'seeds' if no node should be at that address" + lostStateAdvice();
     }
 }

@@ -220,7 +220,7 @@ public final class Epochs {
 
     /** Starts this member's first machine. */
     public void begin(ResolvedStack stack, EpochStart epochStart, long nowNanos) {
-        Epoch first = make(stack, epochStart.epoch(), epochStart.view());
+        Epoch first = newEpoch(stack, epochStart.epoch(), epochStart.view());
         current = first;
         start(first, epochStart, false, nowNanos);
     }
@@ -237,19 +237,19 @@ public final class Epochs {
         epoch.machine().start(epochStart, nowNanos);
     }
 
-    private Epoch make(ResolvedStack stack, long number, View view) {
+    private Epoch newEpoch(ResolvedStack stack, long number, View view) {
         return new Epoch(number, ordinalIn(view), stack);
     }
 
-    /** Creates the machine of the next epoch, idle: whatever can fail in that fails before anything has changed. */
+    /** Creates the machine of the next epoch, idle: any failure then occurs before anything has changed. */
     public void prepare(ResolvedStack stack, View view) {
         dropPrepared();
-        Epoch next = make(stack, current().number + 1, view);
+        Epoch next = newEpoch(stack, current().number + 1, view);
         next.machine = guard.prepare(stack.factory(), stack.settings(), self, next);
         prepared = next;
     }
 
-    /** The stack of the prepared machine, whose bundle may be on its way out already. */
+    /** The stack of the prepared machine, whose bundle may already be stopping. */
     public Optional<ResolvedStack> prepared() {
         return Optional.ofNullable(prepared).map(epoch -> epoch.stack);
     }
@@ -294,7 +294,7 @@ public final class Epochs {
         pending.addAll(old.machine().stop());
         old.deliveredTooLate.clear();
         retired.add(old);
-        Epoch next = prepared != null ? prepared : make(stack, old.number + 1, view);
+        Epoch next = prepared != null ? prepared : newEpoch(stack, old.number + 1, view);
         prepared = null;
         current = next;
         start(
@@ -310,7 +310,7 @@ public final class Epochs {
      */
     public void resume(ResolvedStack stack, View view, long nowNanos) {
         Epoch standing = current();
-        Epoch made = make(stack, standing.number, view);
+        Epoch made = newEpoch(stack, standing.number, view);
         made.create();
         EpochStart epochStart = ((ProtocolStandIn.Machine) standing.machine()).handOver();
         current = made;

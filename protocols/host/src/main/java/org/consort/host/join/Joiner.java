@@ -140,8 +140,8 @@ public final class Joiner {
     }
 
     /** A heartbeat has arrived from a node at this address, which is empty if it is unknown. */
-    public void heard(MemberId from, NetworkPath path, String address, Heartbeat heartbeat, long nowNanos) {
-        receiverFrom(from).ifPresent(coming -> coming.heard(nowNanos));
+    public void onHeartbeat(MemberId from, NetworkPath path, String address, Heartbeat heartbeat, long nowNanos) {
+        receiverFrom(from).ifPresent(coming -> coming.onHeartbeat(nowNanos));
         if (heartbeat.copy().isMember() && !address.isEmpty()) {
             search.contacted(from);
             // Members contact the group's seeds. So this node can find a group that contains none of its own seeds.
@@ -178,7 +178,7 @@ public final class Joiner {
             return;
         }
         search.learnFrom(response);
-        recovery.met(from, response.copy());
+        recovery.onOtherCopy(from, response.copy());
         if (response.verdict() != JoinResponse.Verdict.REFUSED) {
             context.notes().refused("");
         }
@@ -346,7 +346,7 @@ public final class Joiner {
             former.addAll(context.settings().staticMembers());
         }
         Set<Doubt> doubts = new HashSet<>(context.notes().doubts());
-        if (!search.hasListened(nowNanos)) {
+        if (!search.isContactWaitOver(nowNanos)) {
             doubts.add(Doubt.UNKNOWN_MEMBERS);
         }
         Decision decision = decide(search.seeds().unheard(former, doubts));
@@ -392,8 +392,8 @@ public final class Joiner {
                     : search.seeds().founder();
         } else if (decision.action() == Action.WAIT && state.retained().index() > 0) {
             why += retainedRestart.adviceToForce();
-        } else if (decision.action() == Action.WAIT && search.hasListened(nowNanos)) {
-            why += search.seeds().lastResort();
+        } else if (decision.action() == Action.WAIT && search.isContactWaitOver(nowNanos)) {
+            why += search.seeds().lostStateAdvice();
         }
         if (retainedRestart.dueForce().isPresent()) {
             retainedRestart.refuseForce(why);
@@ -430,7 +430,7 @@ public final class Joiner {
 
     /** The answer to another node that asks to join while this one is not a member either. */
     JoinResponse notInGroup(JoinRequest request) {
-        List<String> addresses = search.met(request.joiner());
+        List<String> addresses = search.onJoinRequest(request.joiner());
         StateCopy own = recovery.describe();
         if (recovery.isReading() || crashReports.isReading() || recovery.hasLog()) {
             String why = recovery.hasLog()
@@ -442,7 +442,7 @@ public final class Joiner {
         boolean founds = !own.exists()
                 && context.settings().found() != Found.NEVER
                 && context.notes().doubts().isEmpty()
-                && search.seeds().founds();
+                && search.seeds().mayFound();
         return new JoinResponse(
                 JoinResponse.Verdict.NOT_IN,
                 context.status().stateDetail(),

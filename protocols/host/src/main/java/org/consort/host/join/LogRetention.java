@@ -166,7 +166,7 @@ public final class LogRetention implements MembershipListener {
     }
 
     /** A heartbeat has arrived. */
-    public void heard(MemberId from, Heartbeat heartbeat) {
+    public void onHeartbeat(MemberId from, Heartbeat heartbeat) {
         Replica replica = replicas.get(from.name());
         if (replica != null && heartbeat.receiverIsMember() && state.view().contains(from)) {
             replica.index = Math.max(replica.index, heartbeat.copy().index());
@@ -207,7 +207,7 @@ public final class LogRetention implements MembershipListener {
     }
 
     /** Whether so much is kept that members should report their progress more often. */
-    public boolean isLong() {
+    public boolean needsFrequentReports() {
         return log.heldBytes() > LONG_BYTES + marginBytes();
     }
 

@@ -107,7 +107,7 @@ public final class Sponsor implements MembershipListener {
         }
         peers.lease(from, path, request.address(), nowNanos + leaseNanos);
         remainingCopies.asked(request, nowNanos);
-        JoinResponse response = isElsewhere(request, path) ? elsewhere() : response(request, nowNanos);
+        JoinResponse response = isElsewhere(request, path) ? redirectResponse() : response(request, nowNanos);
         boolean sent = peers.send(from, FrameKind.JOIN_RESPONSE, response.write(new ByteWriter()), nowNanos);
         if (!sent && unanswered.size() < UNANSWERED_LIMIT) {
             unanswered.put(from, request);
@@ -127,7 +127,7 @@ public final class Sponsor implements MembershipListener {
                 && (path != state.mainPath() || !request.joiner().addresses().containsKey(path.transport));
     }
 
-    private JoinResponse elsewhere() {
+    private JoinResponse redirectResponse() {
         return respond(Verdict.ELSEWHERE, "the group runs on transport '" + state.mainPath().transport + "'");
     }
 
@@ -330,7 +330,7 @@ public final class Sponsor implements MembershipListener {
     }
 
     /** A heartbeat has arrived. Its sender may be a joiner. */
-    public void heard(MemberId from, Heartbeat heartbeat, long nowNanos) {
+    public void onHeartbeat(MemberId from, Heartbeat heartbeat, long nowNanos) {
         StateSender outgoing = transfers.get(from);
         if (outgoing != null) {
             outgoing.heardNanos = nowNanos;

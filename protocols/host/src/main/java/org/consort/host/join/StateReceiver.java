@@ -106,7 +106,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     }
 
     /** The sponsor is alive. */
-    void heard(long nowNanos) {
+    void onHeartbeat(long nowNanos) {
         heardNanos = nowNanos;
     }
 
@@ -349,7 +349,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     }
 
     /** A protocol frame arrived before this member's machine started: another member is ahead of the sponsor. */
-    public void early(FrameOrigin frame, Slab slab, int offset, int length) {
+    public void onEarlyFrame(FrameOrigin frame, Slab slab, int offset, int length) {
         if (!hasSentReady) {
             return;
         }

@@ -200,7 +200,7 @@ final class StateSender {
         return hasAll || delayNanos <= limitNanos && nowNanos - markNanos <= limitNanos;
     }
 
-    /** How many bytes per second each member may write, for this joiner's sake. Called once for each tick. */
+    /** How many bytes per second each member may write, so that this joiner catches up. Called once for each tick. */
     long writeLimit(long nowNanos) {
         return throttle.limit(stream.processed(), stream.logBytes(), hasCaughtUp(nowNanos), nowNanos);
     }

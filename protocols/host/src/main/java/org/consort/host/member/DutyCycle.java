@@ -99,7 +99,7 @@ final class DutyCycle {
             return;
         }
         long next = Math.min(nextTickNanos, work.nextDeadlineNanos());
-        // A time that has passed is set again: an OutOfMemoryError may have cost the timer.
+        // A time that has passed is set again: an OutOfMemoryError may have prevented the timer from being set.
         if (next != wakeNanos || next <= context.now()) {
             wakeNanos = next;
             context.executor().wakeAt(next);

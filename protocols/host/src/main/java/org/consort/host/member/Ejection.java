@@ -83,7 +83,7 @@ final class Ejection {
         if (context.phase() == Phase.JOINING) {
             context.finish(End.EJECTED, why);
         } else if (state.isAlone()) {
-            stay();
+            remainAsLastMember();
         } else {
             LOG.warn(
                     "CONSORT-H202 group={} member={} leaves to rejoin why=\"{}\"", context.name(), context.self(), why);
@@ -105,7 +105,7 @@ final class Ejection {
         }
         if (state.isAlone()) {
             context.ejected(false, context.ejection());
-            stay();
+            remainAsLastMember();
             submissions.open();
             votes.resubmit();
         } else if (nowNanos >= leaveUntilNanos) {
@@ -115,7 +115,7 @@ final class Ejection {
         }
     }
 
-    private void stay() {
+    private void remainAsLastMember() {
         String explained = context.ejection() + "; but it stays, since no other member has the group's state";
         if (!context.status().has(Group.Condition.Kind.STATE_DISTRUSTED)) {
             LOG.error("CONSORT-H203 group={} member={} {}", context.name(), context.self(), explained);

@@ -41,7 +41,7 @@ final class EpochCleanup implements MembershipListener {
     }
 
     /** A heartbeat has arrived. */
-    void heard(Peer from, Heartbeat heartbeat) {
+    void onHeartbeat(Peer from, Heartbeat heartbeat) {
         if (heartbeat.copy().epoch() > from.epoch()) {
             from.reachedEpoch(heartbeat.copy().epoch());
             tick();

@@ -67,7 +67,7 @@ final class FrameDispatcher {
     void dispatch(MemberId from, NetworkPath path, Slab slab, int offset, int length) {
         Peer peer = peers.find(from);
         if (peer != null) {
-            peer.heard();
+            peer.frameReceived();
         }
         if (length < FrameKind.HEADER) {
             throw new MalformedException("a frame of " + length + " bytes");
@@ -98,7 +98,7 @@ final class FrameDispatcher {
         if (context.phase() == Phase.MEMBER) {
             driver.frame(frame, slab, offset, length);
         } else {
-            joiner.receiver().ifPresent(coming -> coming.early(frame, slab, offset, length));
+            joiner.receiver().ifPresent(coming -> coming.onEarlyFrame(frame, slab, offset, length));
         }
     }
 }

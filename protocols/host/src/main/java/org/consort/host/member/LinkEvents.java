@@ -72,12 +72,12 @@ final class LinkEvents {
         }
         known.linkUp();
         transportUpdate.linked(peer);
-        peers.touch();
+        peers.markDirty();
         sponsor.linked(peer, context.now());
         if (context.phase() == Phase.JOINING) {
             joiner.tick(context.now());
         } else if (!known.isMember()) {
-            heartbeats.approach(known, context.now());
+            heartbeats.sendWithAddress(known, context.now());
         }
     }
 
@@ -139,7 +139,7 @@ final class LinkEvents {
         } else {
             known.linkDown();
         }
-        peers.touch();
+        peers.markDirty();
     }
 
     /** A node was reached at an address. */

@@ -140,7 +140,7 @@ public final class LocalMember {
         List<String> seeds();
 
         /** A member was created, and is about to start. */
-        void began(LocalMember member);
+        void memberCreated(LocalMember member);
 
         /**
          * The member has ended, or could not be created.
@@ -255,11 +255,11 @@ public final class LocalMember {
                 new OrderingWatchdog(context, state, peers, submissions, backpressure, pauses, this::orderingStopped);
         models = new MemberModels(context, owner.group(), owner.models(), applier, submissions, reads, votes);
 
-        // The membership, and the ways into it.
+        // The membership, joining and recovery.
         search = new GroupSearch(context, peers, paths, owner.seeds(), learned);
         membership = new Membership(context, state, applier, epochs, driver, peers, submissions);
         heartbeats = new Heartbeats(context, state, peers, sender, detector, storage);
-        crashReports = new CrashReports(context, state, peers, sender, epochs, search::seek, storage);
+        crashReports = new CrashReports(context, state, peers, sender, epochs, search::addCandidate, storage);
         PeerLinks peerLinks = new PeerLinks(peers, sender);
         TransportRedirect redirect = new TransportRedirect(context, state, this::hasSponsor);
         recovery = new GroupRecovery(context, state, membership, models, storage, peerLinks, search::learn, redirect);
@@ -348,27 +348,29 @@ public final class LocalMember {
         frames.fromPeer(FrameKind.CREDIT, (from, in, now) -> sponsor.credit(from.id, in, now));
         frames.fromPeer(FrameKind.READY, (from, in, now) -> sponsor.ready(from.id, in, now));
         frames.fromAnyNode(FrameKind.RECOVERY_ANNOUNCEMENT, f -> {
-            if (recovery.heard(f.from(), f.path(), f.body(), f.nowNanos())) {
+            if (recovery.onLogAnnounced(f.from(), f.path(), f.body(), f.nowNanos())) {
                 joiner.catchUp(f.from(), f.nowNanos());
             }
         });
         frames.fromPeer(FrameKind.CATCH_UP, (from, in, now) -> sponsor.onCatchUp(from.id, MemberCodec.read(in), now));
-        frames.fromAnyNode(FrameKind.CRASH_REPORT, f -> crashReports.heard(f.from(), f.body(), f.nowNanos()));
+        frames.fromAnyNode(
+                FrameKind.CRASH_REPORT, f -> crashReports.onForwardedReport(f.from(), f.body(), f.nowNanos()));
     }
 
     private void routeMemberFrames() {
         frames.fromPeer(FrameKind.HEARTBEAT, (from, in, now) -> heartbeat(from, Heartbeat.read(in), now));
         frames.fromPeer(FrameKind.DIRECT, direct::receive);
-        frames.fromPeer(FrameKind.SUSPECT, detector::notice);
+        frames.fromPeer(FrameKind.SUSPECT, detector::onNotice);
         frames.fromPeer(FrameKind.PAUSE, (from, in, now) -> detector.pauseAnnounced(from, in.getLong(), now));
         frames.fromPeer(FrameKind.AWAY, transportUpdate::announced);
         frames.fromPeer(FrameKind.AWAY_HEARD, (from, in, now) -> transportUpdate.acknowledged(from.id, in.getLong()));
-        frames.fromPeer(FrameKind.SLOW, (from, in, now) -> backpressure.notice(from, in.getByte() != 0, now));
+        frames.fromPeer(FrameKind.SLOW, (from, in, now) -> backpressure.onNotice(from, in.getByte() != 0, now));
         frames.fromPeer(FrameKind.THROTTLE, backpressure::writesLimited);
-        frames.fromPeer(FrameKind.MEMBER_REPORT, (from, in, now) -> statistics.heard(from, MemberReport.read(in), now));
+        frames.fromPeer(
+                FrameKind.MEMBER_REPORT, (from, in, now) -> statistics.onReport(from, MemberReport.read(in), now));
         frames.fromPeer(FrameKind.FAILURE, (from, in, now) -> statistics.onFailureReport(from, in.getText()));
-        frames.fromPeer(FrameKind.VOTERS, voterChanges::heard);
-        frames.fromPeer(FrameKind.FORCE, (from, in, now) -> forcedChange.heard(from, ForceFrame.read(in)));
+        frames.fromPeer(FrameKind.VOTERS, voterChanges::onRequest);
+        frames.fromPeer(FrameKind.FORCE, (from, in, now) -> forcedChange.onFrame(from, ForceFrame.read(in)));
         frames.fromPeer(
                 FrameKind.YIELD_ASK,
                 (from, in, now) -> heartbeats.onYieldRequest(from, Heartbeat.read(in), merge::onYieldRequest, now));
@@ -376,13 +378,13 @@ public final class LocalMember {
     }
 
     private void heartbeat(Peer from, Heartbeat heartbeat, long nowNanos) {
-        cleanup.heard(from, heartbeat);
+        cleanup.onHeartbeat(from, heartbeat);
         if (context.phase() == Phase.MEMBER) {
-            retention.heard(from.id, heartbeat);
-            sponsor.heard(from.id, heartbeat, nowNanos);
+            retention.onHeartbeat(from.id, heartbeat);
+            sponsor.onHeartbeat(from.id, heartbeat, nowNanos);
             heartbeats.onHeartbeat(from, heartbeat, merge::onHeartbeat, nowNanos);
         } else {
-            joiner.heard(from.id, from.path(), from.address(), heartbeat, nowNanos);
+            joiner.onHeartbeat(from.id, from.path(), from.address(), heartbeat, nowNanos);
         }
     }
 
@@ -391,7 +393,7 @@ public final class LocalMember {
     /** The first channel is open: reads what is on disk, and begins to look for the group. */
     void start() {
         context.status().started(context.executor());
-        owner.began(this);
+        owner.memberCreated(this);
         crashReports.begin();
         recovery.begin();
         dutyCycle.deadline(context.now());
@@ -490,7 +492,7 @@ public final class LocalMember {
 
     /** Gives up the group's thread, which is fenced in this protocol. The transport then calls {@link #threadLost}. Watchdog. */
     public void abandonThread(ProtocolFactory hung) {
-        blame(hung, "it does not return");
+        onProtocolFailure(hung, "it does not return");
         context.executor().abandonThread();
     }
 
@@ -644,7 +646,7 @@ public final class LocalMember {
         return false;
     }
 
-    private void blame(ProtocolFactory factory, String why) {
+    private void onProtocolFailure(ProtocolFactory factory, String why) {
         if (context.phase() != Phase.OVER && protocolFailure.isEmpty() && !applier.isApplying()) {
             String message = InstalledProtocol.describe(factory) + " has failed";
             protocolFailure = Optional.of(new ProtocolFailure(factory.type(), message, recovery.hasProtocolFailed()));
@@ -655,7 +657,7 @@ public final class LocalMember {
         }
     }
 
-    /** A protocol's bug may strike all members at once, so the state has to outlive the member. */
+    /** A protocol's bug may affect all members at once, so the state has to outlive the member. */
     private End failed() {
         if (hasSponsor()
                 && applier.isApplying()
@@ -708,7 +710,7 @@ public final class LocalMember {
         @Override
         public void afterBurst(long now) {
             if (merge.checkExclusion(now)) {
-                heartbeats.approachMembers(now);
+                heartbeats.contactFormerMembers(now);
             }
             reporter.checkStall();
         }
@@ -781,7 +783,7 @@ public final class LocalMember {
 
     private void trimRecentLog(long now) {
         retention.tick(now);
-        if (retention.isLong()) {
+        if (retention.needsFrequentReports()) {
             // The others keep as much, and can drop it when they hear how far this member is.
             heartbeats.sendNow();
         }
@@ -856,7 +858,7 @@ public final class LocalMember {
         @Override
         public void protocolThrew(ProtocolFactory factory, Throwable cause) {
             if (!(cause instanceof OutOfMemoryError)) {
-                blame(factory, cause.toString());
+                onProtocolFailure(factory, cause.toString());
             }
         }
 
@@ -972,7 +974,7 @@ public final class LocalMember {
         }
 
         @Override
-        public void lastRoundBegins() {
+        public void onLastRound() {
             sponsor.close();
         }
 

@@ -139,7 +139,7 @@ final class MemberStatistics implements MembershipListener {
     }
 
     /** Another member has sent its report. */
-    void heard(Peer from, MemberReport report, long nowNanos) {
+    void onReport(Peer from, MemberReport report, long nowNanos) {
         long roundTrip = report.echo() == 0 ? 0 : Math.max(0, nowNanos - report.echo());
         response.reported(from, report.responseNanos(), roundTrip);
         if (from.isMember()) {

@@ -184,7 +184,7 @@ public final class CrashReports implements MembershipListener {
                 last.report().number(),
                 last.addresses());
         context.notes().endedOnDisk(last.report());
-        // Under last-survivor, protocols draw lines that have no time.
+        // Under last-survivor, protocols generate lines without a timestamp.
         if (context.settings().policy() != View.Policy.LAST_SURVIVOR) {
             context.notes().noteLine(last.report().line(), before.incarnation());
         }
@@ -238,7 +238,7 @@ public final class CrashReports implements MembershipListener {
     // ---- reports of others
 
     /** The dead member's node has returned, or another member passes a report on. */
-    public void heard(MemberId from, ByteReader in, long nowNanos) {
+    public void onForwardedReport(MemberId from, ByteReader in, long nowNanos) {
         CrashReport report = CrashReport.read(in);
         in.atEnd();
         Peer sender = peers.find(from);
@@ -303,7 +303,7 @@ public final class CrashReports implements MembershipListener {
         CrashReport report = dead.crashReport();
         if (report != null && report.showsContact(context.self(), state.view(), epochs.number())) {
             dead.diedInContact();
-            peers.touch();
+            peers.markDirty();
         }
     }
 

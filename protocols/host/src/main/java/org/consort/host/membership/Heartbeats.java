@@ -76,7 +76,7 @@ public final class Heartbeats implements MembershipListener {
                 peer.heartbeatSent(nowNanos);
                 if (peer.hasDeparted() || peer.isSuspected()) {
                     // It may have forgotten this member and closed its link to here. Without that link it can't answer.
-                    approach(peer, nowNanos);
+                    sendWithAddress(peer, nowNanos);
                 } else {
                     send(peer, nowNanos);
                 }
@@ -131,14 +131,14 @@ public final class Heartbeats implements MembershipListener {
     }
 
     /** Sends a heartbeat to a node that may have no link to this one, with the address at which it can connect back. */
-    public void approach(Peer peer, long nowNanos) {
+    public void sendWithAddress(Peer peer, long nowNanos) {
         sender.send(peer.id, FrameKind.APPROACH, new ByteWriter().putText(peer.path().address), nowNanos);
         send(peer, nowNanos);
     }
 
     /** The others have formed a view without this member, and may have closed their links to it. */
-    public void approachMembers(long nowNanos) {
-        peers.members().stream().filter(Peer::isOutboundUp).forEach(peer -> approach(peer, nowNanos));
+    public void contactFormerMembers(long nowNanos) {
+        peers.members().stream().filter(Peer::isOutboundUp).forEach(peer -> sendWithAddress(peer, nowNanos));
     }
 
     private void send(Peer peer, long nowNanos) {

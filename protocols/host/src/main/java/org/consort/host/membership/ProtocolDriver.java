@@ -136,19 +136,19 @@ public final class ProtocolDriver implements MembershipListener {
         if (peer.isMember() && peer.markReported(Fact.SUSPECTED, suspect)) {
             epochs.suspect(peer.id, suspect, now);
         }
-        if (isNewsOfDeath(peer, Fact.CRASHED)) {
+        if (isUnreportedCrash(peer, Fact.CRASHED)) {
             epochs.crashed(peer.id, now);
         }
-        if (peer.hasDiedInContact() && isNewsOfDeath(peer, Fact.DIED_IN_CONTACT)) {
+        if (peer.hasDiedInContact() && isUnreportedCrash(peer, Fact.DIED_IN_CONTACT)) {
             epochs.diedInContact(peer.id, now);
         }
-        if (peer.hasNeverEntered() && isNewsOfDeath(peer, Fact.NEVER_ENTERED)) {
+        if (peer.hasNeverEntered() && isUnreportedCrash(peer, Fact.NEVER_ENTERED)) {
             epochs.neverEntered(peer.id, now);
         }
     }
 
     /** Each report may install a view without the peer. */
-    private static boolean isNewsOfDeath(Peer peer, Fact fact) {
+    private static boolean isUnreportedCrash(Peer peer, Fact fact) {
         return peer.isMember() && peer.hasCrashed() && peer.markReported(fact, true);
     }
 

@@ -176,7 +176,7 @@ public final class VoterChanges {
     }
 
     /** Another node repeats its operator's request. */
-    public void heard(Peer from, ByteReader in, long nowNanos) {
+    public void onRequest(Peer from, ByteReader in, long nowNanos) {
         List<VoterId> expected = read(in);
         List<VoterId> wanted = read(in);
         in.atEnd();

@@ -72,7 +72,7 @@ public final class PartitionMerge {
             return Reply.NONE;
         }
         if (!isSameSide(theirs)) {
-            return meet(from, theirs, nowNanos);
+            return onOtherSide(from, theirs, nowNanos);
         }
         if (theirs.number() > state.view().number()) {
             return leftBehind(theirs);
@@ -133,7 +133,7 @@ public final class PartitionMerge {
     }
 
     /** Another line, or another side of this one. */
-    private Reply meet(PeerSummary from, Heartbeat theirs, long nowNanos) {
+    private Reply onOtherSide(PeerSummary from, Heartbeat theirs, long nowNanos) {
         boolean forced = RecoveryPolicy.isSuperseded(state.describe(), theirs.copy());
         if (from.isMember() && !forced && state.forceable().isEmpty()) {
             // It has left this member's view, and the protocol does not know that yet: it has to form a view without it

@@ -44,7 +44,7 @@ public final class FlightRecorder {
     public static void view(String group, View view) {
         try {
             if (PRESENT) {
-                ViewInstalledEvent.note(group, view);
+                ViewInstalledEvent.emit(group, view);
             }
         } catch (LinkageError e) {
             lost(e);
@@ -55,7 +55,7 @@ public final class FlightRecorder {
     public static void suspicion(String group, MemberId member, boolean suspected, String why) {
         try {
             if (PRESENT) {
-                SuspicionEvent.note(group, member, suspected, why);
+                SuspicionEvent.emit(group, member, suspected, why);
             }
         } catch (LinkageError e) {
             lost(e);
@@ -66,7 +66,7 @@ public final class FlightRecorder {
     public static void stack(String group, long epoch, String stack, long pauseMicros) {
         try {
             if (PRESENT) {
-                StackChangedEvent.note(group, epoch, stack, pauseMicros);
+                StackChangedEvent.emit(group, epoch, stack, pauseMicros);
             }
         } catch (LinkageError e) {
             lost(e);

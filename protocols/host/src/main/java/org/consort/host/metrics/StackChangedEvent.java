@@ -30,7 +30,7 @@ final class StackChangedEvent extends Event {
     @Timespan(Timespan.MICROSECONDS)
     long pause;
 
-    static void note(String group, long epoch, String stack, long pauseMicros) {
+    static void emit(String group, long epoch, String stack, long pauseMicros) {
         StackChangedEvent event = new StackChangedEvent();
         if (event.shouldCommit()) {
             event.group = group;

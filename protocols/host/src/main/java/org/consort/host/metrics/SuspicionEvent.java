@@ -28,7 +28,7 @@ final class SuspicionEvent extends Event {
     @Label("Why")
     String why = "";
 
-    static void note(String group, MemberId member, boolean suspected, String why) {
+    static void emit(String group, MemberId member, boolean suspected, String why) {
         SuspicionEvent event = new SuspicionEvent();
         if (event.shouldCommit()) {
             event.group = group;

@@ -25,7 +25,7 @@ final class ViewInstalledEvent extends Event {
     @Label("Members")
     String members = "";
 
-    static void note(String group, View view) {
+    static void emit(String group, View view) {
         ViewInstalledEvent event = new ViewInstalledEvent();
         if (event.shouldCommit()) {
             event.group = group;

@@ -130,13 +130,13 @@ public final class CrossThreadHandler implements ChannelHandler {
     public void linkDown(MemberId peer, String why) {
         forget(peer);
         if (executor == null) {
-            broke(peer, why);
+            onLinkBroken(peer, why);
         } else {
-            dispatch(() -> broke(peer, why));
+            dispatch(() -> onLinkBroken(peer, why));
         }
     }
 
-    private void broke(MemberId peer, String why) {
+    private void onLinkBroken(MemberId peer, String why) {
         queues.remove(peer);
         handler.linkDown(peer, why);
     }

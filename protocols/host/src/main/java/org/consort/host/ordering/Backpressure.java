@@ -78,7 +78,7 @@ public final class Backpressure {
     }
 
     /** A member reports that it can't keep up, or that it can again. It repeats the notice, since one may be lost. */
-    public void notice(Peer from, boolean slow, long nowNanos) {
+    public void onNotice(Peer from, boolean slow, long nowNanos) {
         from.announcedSlow(slow ? nowNanos + noticeNanos : Long.MIN_VALUE);
     }
 

@@ -54,7 +54,7 @@ public final class FailureDetector {
         }
         context.status().suspected(member, suspected, why);
         nextNoticeNanos = Long.MIN_VALUE;
-        peers.touch();
+        peers.markDirty();
     }
 
     /** The protocol can't work with a member that is not silent. */
@@ -68,12 +68,12 @@ public final class FailureDetector {
                 context.status().suspected(member, true, why);
             }
             peer.complaintUntilNanos = nowNanos + complaintNanos;
-            peers.touch();
+            peers.markDirty();
         }
     }
 
     /** Another member reports which members it suspects. */
-    public void notice(Peer from, ByteReader in, long nowNanos) {
+    public void onNotice(Peer from, ByteReader in, long nowNanos) {
         int count = in.count(Integer.MAX_VALUE, Integer.BYTES + Long.BYTES);
         if (count > NOTICE_LIMIT) {
             throw new MalformedException("a notice of " + count + " suspects");
@@ -94,7 +94,7 @@ public final class FailureDetector {
                 peer.disputedUntilNanos = untilNanos;
             }
         }
-        peers.touch();
+        peers.markDirty();
     }
 
     /** A node announces that it will be silent for this long. It is not suspected meanwhile, up to {@code pause.limit.ms}. */
@@ -105,7 +105,7 @@ public final class FailureDetector {
 
     /** At every tick: expires complaints, and repeats notices, which may be lost. */
     public void tick(long nowNanos) {
-        peers.touch();
+        peers.markDirty();
         if (nowNanos < nextNoticeNanos) {
             return;
         }
@@ -129,7 +129,7 @@ public final class FailureDetector {
     }
 
     private boolean isSuspectedLocally(Peer peer, long nowNanos) {
-        SilenceDetector.Sign sign = peer.sign;
+        SilenceDetector.Liveness sign = peer.sign;
         return peer.refusesConnections()
                 || sign != null && sign.isSuspected()
                 || peer.complaintUntilNanos > nowNanos

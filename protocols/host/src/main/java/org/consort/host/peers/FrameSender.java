@@ -74,7 +74,7 @@ public final class FrameSender {
         return protocol(to, peers.pathTo(to), filled, nowNanos) == Offer.ACCEPTED;
     }
 
-    /** Sends what waits for room; true if nothing is left. */
+    /** Sends the queued frames; true if nothing is left. */
     public boolean flush(Peer peer, long nowNanos) {
         while (!peer.outbox.isEmpty()) {
             Outbox.QueuedFrame late = peer.outbox.first().orElseThrow();
@@ -87,7 +87,7 @@ public final class FrameSender {
         return true;
     }
 
-    /** At every tick: a link may have room without having said so. */
+    /** At every tick: a link may become writable without a notification. */
     public void tick(long nowNanos) {
         peers.all().forEach(peer -> flush(peer, nowNanos));
     }

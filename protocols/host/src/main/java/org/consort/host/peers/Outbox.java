@@ -28,7 +28,7 @@ public final class Outbox {
         waiting.put(frame.kind(), frame);
     }
 
-    /** The one whose turn it is. */
+    /** The next frame to send. */
     Optional<QueuedFrame> first() {
         return waiting.values().stream().findFirst();
     }

@@ -4,7 +4,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.consort.MemberId;
 import org.consort.host.network.NetworkPath;
-import org.consort.host.peers.SilenceDetector.Sign;
+import org.consort.host.peers.SilenceDetector.Liveness;
 import org.consort.host.wire.CrashReport;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +42,7 @@ public final class Peer {
 
     // Owned by the FailureDetector.
     @Nullable
-    Sign sign;
+    Liveness sign;
 
     long complaintUntilNanos = Long.MIN_VALUE;
     long accusesUsUntilNanos = Long.MIN_VALUE;
@@ -201,9 +201,9 @@ public final class Peer {
     }
 
     /** A frame has arrived from it. */
-    public void heard() {
+    public void frameReceived() {
         silentProbes = 0;
-        Sign watched = sign;
+        Liveness watched = sign;
         if (watched != null) {
             watched.alive();
         }
@@ -310,7 +310,7 @@ public final class Peer {
         return isAlive() && !address.equals(other.address);
     }
 
-    // ---- what it has said
+    // ---- what it has reported
 
     /** It is in this epoch, or in a later one. */
     public void reachedEpoch(long reached) {
@@ -369,7 +369,7 @@ public final class Peer {
 
     // ---- what the protocol knows
 
-    /** Records whether a fact holds. Returns true if that is news, which the caller has to tell the protocol. */
+    /** Records whether a fact holds. Returns true if that is a change, which the caller must report to the protocol. */
     public boolean markReported(Fact fact, boolean holds) {
         return holds ? reported.add(fact) : reported.remove(fact);
     }

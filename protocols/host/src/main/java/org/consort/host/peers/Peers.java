@@ -71,7 +71,7 @@ public final class Peers {
         return was;
     }
 
-    public void touch() {
+    public void markDirty() {
         dirty = true;
     }
 
@@ -90,7 +90,7 @@ public final class Peers {
     /** Stays connected to a node over this path; a member of the view keeps its current path. */
     public Peer lease(MemberId id, NetworkPath path, String address, long untilNanos) {
         Peer known = find(id);
-        Peer peer = known != null && known.isMember() && known.path() != path ? known : make(id, path, address);
+        Peer peer = known != null && known.isMember() && known.path() != path ? known : newPeer(id, path, address);
         peer.lease(untilNanos);
         return peer;
     }
@@ -109,7 +109,7 @@ public final class Peers {
         }
         for (Member member : view.members()) {
             if (!member.id().equals(self)) {
-                Peer peer = make(member.id(), main, member.addresses().getOrDefault(main.transport, ""));
+                Peer peer = newPeer(member.id(), main, member.addresses().getOrDefault(main.transport, ""));
                 peer.enteredView();
                 peer.sign = silence.watch(member.id(), nowNanos);
             }
@@ -163,7 +163,7 @@ public final class Peers {
     /** There is proof that a node's process has ended. */
     public void crashed(Peer peer) {
         peer.crashed();
-        touch();
+        markDirty();
     }
 
     /** Closes links that are no longer needed. */
@@ -195,7 +195,7 @@ public final class Peers {
                 .toList();
     }
 
-    private Peer make(MemberId id, NetworkPath path, String address) {
+    private Peer newPeer(MemberId id, NetworkPath path, String address) {
         Peer peer = all.computeIfAbsent(id, unknown -> new Peer(unknown, path));
         dirty |= peer.path() != path && !address.isEmpty();
         peer.connect(path, address);
@@ -210,7 +210,7 @@ public final class Peers {
             if (peer != null && peer.isMember()) {
                 peer.migrate(to, member.addresses().getOrDefault(to.transport, ""));
                 peer.markReported(Peer.Fact.LINK_UP, peer.isOutboundUp());
-                touch();
+                markDirty();
             }
         }
     }
@@ -220,7 +220,7 @@ public final class Peers {
         for (Peer peer : all.values()) {
             if (!peer.path().isOpen() && peer.path().transport.equals(path.transport)) {
                 peer.migrate(path, peer.address());
-                touch();
+                markDirty();
             }
         }
     }

@@ -19,7 +19,7 @@ public final class SilenceDetector {
     private static final int STRETCH_LIMIT = 3;
 
     /** The liveness record of one member. */
-    public static final class Sign {
+    public static final class Liveness {
         private final MemberId id;
         private long lastHeardNanos;
         private long largestGapNanos;
@@ -32,7 +32,7 @@ public final class SilenceDetector {
 
         private boolean suspected;
 
-        private Sign(MemberId id, long nowNanos) {
+        private Liveness(MemberId id, long nowNanos) {
             this.id = id;
             this.lastHeardNanos = nowNanos;
             this.silentUntilNanos = nowNanos;
@@ -60,7 +60,7 @@ public final class SilenceDetector {
         void suspicion(MemberId member, boolean suspected, String why);
     }
 
-    private final Map<MemberId, Sign> signs = new LinkedHashMap<>();
+    private final Map<MemberId, Liveness> signs = new LinkedHashMap<>();
     private final long timeoutNanos;
     private final long tickNanos;
     private final Listener listener;
@@ -81,8 +81,8 @@ public final class SilenceDetector {
     }
 
     /** Watches a member from now on; returns the existing record if it is watched already. */
-    public Sign watch(MemberId member, long nowNanos) {
-        return signs.computeIfAbsent(member, id -> new Sign(id, nowNanos));
+    public Liveness watch(MemberId member, long nowNanos) {
+        return signs.computeIfAbsent(member, id -> new Liveness(id, nowNanos));
     }
 
     /** Stops watching a member. */
@@ -92,27 +92,27 @@ public final class SilenceDetector {
 
     /** A member has announced a pause of at most this length. */
     public void announced(MemberId member, long pauseNanos, long nowNanos) {
-        Sign sign = signs.get(member);
+        Liveness sign = signs.get(member);
         if (sign != null) {
             extendGracePeriod(sign, nowNanos + pauseNanos);
         }
     }
 
-    private void extendGracePeriod(Sign sign, long untilNanos) {
+    private void extendGracePeriod(Liveness sign, long untilNanos) {
         sign.silentUntilNanos = untilNanos;
         // A member that was away needs some time until everything works with it again.
         sign.graceUntilNanos = sign.silentUntilNanos + timeoutNanos;
     }
 
-    /** Whether a member is away for a good reason, or was until a moment ago: it announced a pause, or the network failed. */
+    /** Whether a member's silence is expected, or was until recently: it announced a pause, or the network failed. */
     public boolean isInGracePeriod(MemberId member, long nowNanos) {
-        Sign sign = signs.get(member);
+        Liveness sign = signs.get(member);
         return sign != null && nowNanos < sign.graceUntilNanos;
     }
 
     /** Whether a member is suspected. */
     public boolean suspects(MemberId member) {
-        Sign sign = signs.get(member);
+        Liveness sign = signs.get(member);
         return sign != null && sign.suspected;
     }
 
@@ -124,25 +124,25 @@ public final class SilenceDetector {
         if (paused) {
             ownPauses++;
         }
-        Sign[] all = signs.values().toArray(new Sign[0]);
-        for (Sign sign : all) {
+        Liveness[] all = signs.values().toArray(new Liveness[0]);
+        for (Liveness sign : all) {
             if (paused) {
                 sign.lastHeardNanos = Math.min(nowNanos, sign.lastHeardNanos + late);
             }
         }
-        for (Sign sign : all) {
+        for (Liveness sign : all) {
             if (sign.heard && nowNanos - sign.lastHeardNanos > timeoutNanos / 2) {
                 restartTimeoutsAfterOutage(sign, nowNanos);
             }
         }
-        for (Sign sign : all) {
+        for (Liveness sign : all) {
             check(sign, nowNanos, !paused);
         }
     }
 
     /** If others fell silent together with this member, the network failed: the timeouts of all of them restart. */
-    private void restartTimeoutsAfterOutage(Sign first, long nowNanos) {
-        for (Sign other : signs.values()) {
+    private void restartTimeoutsAfterOutage(Liveness first, long nowNanos) {
+        for (Liveness other : signs.values()) {
             if (other != first && fellSilentTogether(first, other)) {
                 extendGracePeriod(first, Math.max(first.silentUntilNanos, nowNanos));
                 reset(other, nowNanos);
@@ -151,7 +151,7 @@ public final class SilenceDetector {
     }
 
     /** Only once: if the others return one after the other, a dead member must not be trusted again each time. */
-    private void reset(Sign silent, long nowNanos) {
+    private void reset(Liveness silent, long nowNanos) {
         if (silent.wasTimeoutRestarted || silent.heard) {
             return;
         }
@@ -163,18 +163,18 @@ public final class SilenceDetector {
         }
     }
 
-    private boolean fellSilentTogether(Sign one, Sign other) {
+    private boolean fellSilentTogether(Liveness one, Liveness other) {
         return Math.abs(one.lastHeardNanos - other.lastHeardNanos) < timeoutNanos / 4;
     }
 
-    private void check(Sign sign, long nowNanos, boolean learn) {
+    private void check(Liveness sign, long nowNanos, boolean learn) {
         if (sign.heard) {
             sign.heard = false;
             sign.wasTimeoutRestarted = false;
             long gap = nowNanos - sign.lastHeardNanos;
             sign.lastHeardNanos = nowNanos;
             if (learn && nowNanos > sign.silentUntilNanos) {
-                // Old gaps fade, so that one bad hour doesn't make the detector slow permanently.
+                // Old gaps decay, so that a period of delays doesn't make the detector slow permanently.
                 sign.largestGapNanos =
                         Math.max(Math.min(gap, timeoutNanos), sign.largestGapNanos - sign.largestGapNanos / 64);
             }
@@ -191,11 +191,11 @@ public final class SilenceDetector {
         }
     }
 
-    private boolean isSilentTooLong(Sign sign, long nowNanos) {
+    private boolean isSilentTooLong(Liveness sign, long nowNanos) {
         return silenceNanos(sign, nowNanos) > timeoutNanos(sign);
     }
 
-    private static long silenceNanos(Sign sign, long nowNanos) {
+    private static long silenceNanos(Liveness sign, long nowNanos) {
         return nowNanos - Math.max(sign.lastHeardNanos, Math.min(sign.silentUntilNanos, nowNanos));
     }
 
@@ -203,8 +203,8 @@ public final class SilenceDetector {
      * Whether another member fell silent together with this one, without announcing it, and has some time
      * left. It may be heard again in a moment. Without this rule, the protocol could exclude this member just before.
      */
-    private boolean mayBeOutage(Sign silent, long nowNanos) {
-        for (Sign other : signs.values()) {
+    private boolean mayBeOutage(Liveness silent, long nowNanos) {
+        for (Liveness other : signs.values()) {
             if (other != silent
                     && !other.heard
                     && other.silentUntilNanos <= nowNanos
@@ -221,7 +221,7 @@ public final class SilenceDetector {
         return signs.values().stream().mapToLong(this::timeoutNanos).max().orElse(timeoutNanos);
     }
 
-    private long timeoutNanos(Sign sign) {
+    private long timeoutNanos(Liveness sign) {
         return Math.max(timeoutNanos, Math.min(STRETCH_LIMIT * timeoutNanos, GAP_FACTOR * sign.largestGapNanos));
     }
 

@@ -94,7 +94,7 @@ public final class RecoveryPolicy {
                                 + ". Change the stack without force, or add --insist (in Java, Force.EVEN_IF_ORDERING), which"
                                 + " loses what only unreachable members have");
             } else if (force.isEmpty() && copy.isMember() && !name.equals(self)) {
-                return meet(own, name, copy);
+                return decideMerge(own, name, copy);
             } else if (prevails(copy, best.getValue())) {
                 best = node;
             }
@@ -115,7 +115,7 @@ public final class RecoveryPolicy {
     }
 
     /** A member, or a node with a log, meets a member of another side. Only an operator's force makes a log yield to another line. */
-    private static Decision meet(StateCopy own, String name, StateCopy other) {
+    private static Decision decideMerge(StateCopy own, String name, StateCopy other) {
         int forces = View.forces(other.line());
         if (own.kind() == Kind.LOG && own.line() != other.line() && forces < Math.max(1, View.forces(own.line()))) {
             return new Decision(

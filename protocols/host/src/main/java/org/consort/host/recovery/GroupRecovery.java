@@ -302,7 +302,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     }
 
     /** A process announces that it has a log. Returns true if this node has to {@linkplain #beginCatchUp catch up} from there. */
-    public boolean heard(MemberId from, NetworkPath path, ByteReader in, long nowNanos) {
+    public boolean onLogAnnounced(MemberId from, NetworkPath path, ByteReader in, long nowNanos) {
         RecoveryAnnouncement announcement = RecoveryAnnouncement.read(in);
         Member is = announcement.sender();
         if (!is.id().equals(from)) {
@@ -354,7 +354,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     }
 
     /** Another node has this copy. If it supersedes this node's log, the entries of a recovered group would be lost. */
-    public void met(MemberId node, StateCopy copy) {
+    public void onOtherCopy(MemberId node, StateCopy copy) {
         if (isSeeking()
                 && RecoveryPolicy.isSuperseded(StateCopy.log(state.view().line()), copy)) {
             supersededBy = node.name();
@@ -640,7 +640,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
                 : known;
     }
 
-    /** Whether this node may join a group of this line, and what becomes of its log. */
+    /** Whether this node may join a group of this line, and what happens to its log. */
     public Decision onJoining(long otherLine) {
         return RecoveryPolicy.decide(describe(), "its sponsor", new StateCopy(Kind.ACTIVE, false, otherLine, 0, 0));
     }

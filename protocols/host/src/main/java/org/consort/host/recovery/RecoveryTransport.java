@@ -51,13 +51,13 @@ final class RecoveryTransport {
             context.explain(why + ", and opens it");
             redirect.to(transport, why);
         } else {
-            // Perhaps it is only not there yet: services start in any order.
+            // It may not have started yet: services start in any order.
             context.explain(
                     why + ", which this node does not have: configure one with that name; the node waits until then");
         }
     }
 
-    /** Tries again what did not work. */
+    /** Retries a redirect that has failed. */
     void tick(long nowNanos) {
         if (isLooking() && !wanted.isEmpty() && nowNanos >= nextMoveNanos) {
             redirectTo(wanted);
@@ -68,7 +68,7 @@ final class RecoveryTransport {
         return context.phase() == Phase.JOINING;
     }
 
-    /** A node with a newer epoch knows better where the group is. */
+    /** A node with a newer epoch has more recent information on the group's transport. */
     void follow(Member who, long newest) {
         boolean elsewhere = !who.addresses().containsKey(state.mainPath().transport);
         if (isLooking() && elsewhere && newest > state.epoch()) {

@@ -35,10 +35,10 @@ public final class RemainingCopies {
     /** With a majority in reach, the protocol nearly always continues by itself. */
     private static final int MAJORITY_FACTOR = 4;
 
-    /** Acts on what was found out. */
+    /** Receives the decisions. */
     public interface Listener {
         /** All nodes have to ask once more, also joiners that were accepted before and wait for dead members. */
-        void lastRoundBegins();
+        void onLastRound();
 
         /** No other node can have the group's state, and this member is the one that has to continue the group. */
         void onlyCopiesRemain();
@@ -144,7 +144,7 @@ public final class RemainingCopies {
         Map<String, StateCopy> copies = new HashMap<>();
         asking.forEach((name, node) -> copies.put(name, node.copy()));
         Set<String> unheard = mayHaveState();
-        unheard.removeIf(name -> isInReach(name) || hasNothing(name));
+        unheard.removeIf(name -> isReachable(name) || hasNoState(name));
         return RecoveryPolicy.decide(
                 context.self().name(), state.describe(), copies, new Unheard(unheard, Set.of()), Optional.empty());
     }
@@ -154,19 +154,19 @@ public final class RemainingCopies {
         return !state.isDurable()
                 && !state.forceable().isEmpty()
                 && state.view().policy() != View.Policy.STATIC
-                && !state.view().members().stream().allMatch(this::isInReach);
+                && !state.view().members().stream().allMatch(this::isReachable);
     }
 
     private boolean isMajority() {
         View view = state.view();
-        return 2 * view.members().stream().filter(this::isInReach).count() > view.size();
+        return 2 * view.members().stream().filter(this::isReachable).count() > view.size();
     }
 
-    private boolean isInReach(Member member) {
-        return member.id().equals(context.self()) || isInReach(member.name());
+    private boolean isReachable(Member member) {
+        return member.id().equals(context.self()) || isReachable(member.name());
     }
 
-    private boolean isInReach(String name) {
+    private boolean isReachable(String name) {
         return state.view()
                 .member(name)
                 .map(Member::id)
@@ -176,7 +176,7 @@ public final class RemainingCopies {
     }
 
     /** A node that remembers nobody can't say who else was in the group. One that was in it, but says that it was in none, has lost its files. */
-    private boolean hasNothing(String name) {
+    private boolean hasNoState(String name) {
         Optional<Set<String>> others =
                 Optional.ofNullable(asking.get(name)).map(Asking::others).filter(known -> !known.isEmpty());
         return others.isPresent()
@@ -187,7 +187,7 @@ public final class RemainingCopies {
     /** Names of the members that are back without the group's state, but can't say who else may have it. */
     public Set<String> withoutFiles() {
         Set<String> names = new TreeSet<>(confirmed);
-        names.removeIf(name -> !asking.containsKey(name) || hasNothing(name));
+        names.removeIf(name -> !asking.containsKey(name) || hasNoState(name));
         return names;
     }
 
@@ -206,7 +206,7 @@ public final class RemainingCopies {
             isLastRound = true;
             nextRound();
 
-            listener.lastRoundBegins();
+            listener.onLastRound();
         } else if (noOtherNodeHasState() && isInitiator()) {
             continueOrYield(nowNanos);
         } else {
@@ -231,12 +231,12 @@ public final class RemainingCopies {
      */
     private boolean isInitiator() {
         long newest = state.view().members().stream()
-                .filter(this::isInReach)
+                .filter(this::isReachable)
                 .mapToLong(this::viewNumber)
                 .max()
                 .orElse(0);
         return state.view().members().stream()
-                .filter(member -> isInReach(member) && viewNumber(member) == newest)
+                .filter(member -> isReachable(member) && viewNumber(member) == newest)
                 .findFirst()
                 .filter(member -> member.id().equals(context.self()))
                 .isPresent();

@@ -220,7 +220,7 @@ public final class ForcedStackChange {
     }
 
     /** A message from a member of this view about a forced change. */
-    public void heard(Peer from, ForceFrame frame) {
+    public void onFrame(Peer from, ForceFrame frame) {
         if (!isPossible()) {
             return;
         }

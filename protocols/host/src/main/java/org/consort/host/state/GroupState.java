@@ -269,7 +269,7 @@ public final class GroupState implements GroupSnapshot.Source {
         return applier.view().filter(view -> view.size() == 1).isPresent();
     }
 
-    /** Draws a new line. If the group continues by itself, the line prevails over no other that was forced as often. */
+    /** Generates a new line. If the group continues by itself, the line prevails over no other that was forced as often. */
     public long newLine(boolean isAutomatic) {
         long drawn = context.environment().timeBasedId();
         return isAutomatic ? View.siblingLine(view().line(), drawn) : View.forcedLine(view().line(), drawn);

@@ -133,7 +133,7 @@ public final class EpochLog {
     }
 
     /** The snapshot of this generation is stable. From the first one on, all stable records count. */
-    public void begins(long snapshotsGeneration) {
+    public void onSnapshotStable(long snapshotsGeneration) {
         snapshotGeneration = snapshotsGeneration;
         if (snapshotsGeneration > lostGeneration) {
             begun = true;

@@ -166,7 +166,7 @@ final class LogCompactor {
         if (!closed) {
             snapshotBytes = bytes;
             reserveSpace();
-            epochLog.begins(generation);
+            epochLog.onSnapshotStable(generation);
             stored.run();
         }
     }

@@ -31,7 +31,7 @@ class SeedsTest {
         seeds.newRound();
         seeds.refused("b:7800", ConnectFailure.SILENT, "no route");
         assertEquals(false, haveAllAnswered());
-        assertEquals(false, seeds.founds());
+        assertEquals(false, seeds.mayFound());
 
         seeds.refused("b:7800", ConnectFailure.NOBODY, "");
         assertEquals(false, haveAllAnswered());
@@ -48,13 +48,13 @@ class SeedsTest {
         List<String> gone = IntStream.range(0, 300)
                 .mapToObj(i -> "10.0.0.1:" + (10_000 + i))
                 .toList();
-        gone.forEach(seeds::seek);
+        gone.forEach(seeds::addCandidate);
         for (int round = 0; round < 10; round++) {
             seeds.newRound();
             gone.forEach(address -> seeds.refused(address, ConnectFailure.NOBODY, ""));
         }
 
-        assertTrue(seeds.seek("10.0.0.2:7800").isPresent());
+        assertTrue(seeds.addCandidate("10.0.0.2:7800").isPresent());
         assertTrue(seeds.at("127.0.0.1:7800").isPresent());
     }
 
@@ -63,11 +63,11 @@ class SeedsTest {
         seeds.configure(List.of("127.0.0.1:7800", "b:7800", "c:7800"), Map.of());
         seeds.newRound();
         seeds.refused("b:7800", ConnectFailure.SILENT, "no route");
-        assertTrue(seeds.lastResort().contains("found=always"));
+        assertTrue(seeds.lostStateAdvice().contains("found=always"));
 
         seeds.at("c:7800").orElseThrow().update(Seeds.Status.NOT_IN, "c is not in the group either");
 
-        assertEquals(false, seeds.lastResort().contains("found=always"));
+        assertEquals(false, seeds.lostStateAdvice().contains("found=always"));
     }
 
     private boolean haveAllAnswered() {

@@ -18,7 +18,7 @@ class SilenceDetectorTest {
     private final List<String> heard = new ArrayList<>();
     private final SilenceDetector detector =
             new SilenceDetector(1000, 100, 0, (member, suspected, why) -> heard.add(suspected ? "suspect" : "trust"));
-    private final SilenceDetector.Sign sign = detector.watch(PEER, 0);
+    private final SilenceDetector.Liveness sign = detector.watch(PEER, 0);
     private long now;
 
     private void ticks(int count) {
@@ -84,7 +84,7 @@ class SilenceDetectorTest {
 
     @Test
     void the_others_get_a_new_timeout_when_the_first_member_returns_after_an_outage() {
-        SilenceDetector.Sign other = detector.watch(OTHER, 0);
+        SilenceDetector.Liveness other = detector.watch(OTHER, 0);
         ticks(9);
         other.alive();
         ticks(11);
@@ -106,7 +106,7 @@ class SilenceDetectorTest {
 
     @Test
     void outages_of_others_do_not_help_a_member_that_fell_silent_before() {
-        SilenceDetector.Sign other = detector.watch(OTHER, 0);
+        SilenceDetector.Liveness other = detector.watch(OTHER, 0);
         ticks(3);
         other.alive();
         ticks(6);
@@ -117,8 +117,8 @@ class SilenceDetectorTest {
 
     @Test
     void a_dead_member_is_excused_only_once_when_the_others_return_one_after_the_other() {
-        SilenceDetector.Sign other = detector.watch(OTHER, 0);
-        SilenceDetector.Sign third = detector.watch(new MemberId("third", 3), 0);
+        SilenceDetector.Liveness other = detector.watch(OTHER, 0);
+        SilenceDetector.Liveness third = detector.watch(new MemberId("third", 3), 0);
         ticks(9);
         other.alive();
         ticks(9);

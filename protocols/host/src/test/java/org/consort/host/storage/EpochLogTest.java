@@ -58,7 +58,7 @@ class EpochLogTest implements EpochLog.Owner {
         Disk failing = new TimedDisk(disk, this::readClock, new GroupCounters().fsyncs());
         logs = new EpochLog.LogFolder(failing, executor, 1, isNew -> {}, new AtomicLong());
         log = new EpochLog(1, logs, this);
-        log.begins(0);
+        log.onSnapshotStable(0);
     }
 
     /** The disk reads the clock around each fsync, which lets a test fail there. */
@@ -300,7 +300,7 @@ class EpochLogTest implements EpochLog.Owner {
         snapshot.write(out -> out.write(1));
         snapshot.publish();
         LogFiles.dropGenerationsBefore(disk, 1, log.generation());
-        log.begins(log.generation());
+        log.onSnapshotStable(log.generation());
     }
 
     private void sync(long... records) {

@@ -247,7 +247,7 @@ public abstract class InboundHandshake<C extends GroupChannel> {
     private void respond(HandshakeRequest request, C group) {
         done = true;
         MemberId self = group.request().self();
-        Optional<Rejection> against = Rejection.judge(self, request.from(), request.expected());
+        Optional<Rejection> against = Rejection.checkIdentity(self, request.from(), request.expected());
         if (against.isPresent()) {
             refuse(against.get());
         } else if (request.isGreeting()) {

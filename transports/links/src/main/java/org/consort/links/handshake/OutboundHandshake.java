@@ -201,7 +201,7 @@ public abstract class OutboundHandshake implements DialAttempt {
             fail(ConnectFailure.OTHER_MEMBER, who, "it is not the expected member");
         } else {
             end();
-            outcome.met(accepted(response, rest), who.get());
+            outcome.onAccepted(accepted(response, rest), who.get());
         }
     }
 

@@ -20,10 +20,10 @@ final class JobBoard {
     private final Map<Job.State, TreeMap<Long, VersionedJob>> byState = new EnumMap<>(Job.State.class);
     private final TreeMap<Long, VersionedJob> finished = new TreeMap<>();
 
-    void put(VersionedJob heard) {
-        remove(heard.id());
-        all.put(heard.id(), heard);
-        listOf(heard.job()).put(heard.job().index(), heard);
+    void put(VersionedJob latest) {
+        remove(latest.id());
+        all.put(latest.id(), latest);
+        listOf(latest.job()).put(latest.job().index(), latest);
     }
 
     void remove(String id) {

@@ -24,7 +24,7 @@ import org.consort.scheduler.process.ExitStatus;
  *
  * <pre>
  * QUEUED ── begun ──▶ RUNNING ── ended ──▶ SUCCEEDED, FAILED, CANCELLED
- *   │  ◀── deserted ────┘└────── deserted ──▶ LOST, CANCELLED
+ *   │  ◀── orphaned ────┘└────── orphaned ──▶ LOST, CANCELLED
  *   └── cancelled, skipped ──▶ CANCELLED, SKIPPED
  * </pre>
  */
