@@ -108,6 +108,11 @@ public final class ByteReader {
         return value == 1;
     }
 
+    /** One of the constants of an enum, whose ordinal is in 1 byte. */
+    public <E extends Enum<E>> E getEnum(E[] constants) {
+        return constants[(int) within(getByte(), 0, constants.length - 1)];
+    }
+
     /** 2 bytes, 0 to 65,535. */
     public int getShort() {
         return bytes.getShort(skip(Short.BYTES)) & 0xffff;

@@ -61,7 +61,7 @@ final class ValueCodec {
 
     static Result result(ByteReader in) {
         MemberId member = in.getId();
-        Result.Kind kind = Result.Kind.values()[ordinal(in, Result.Kind.values().length)];
+        Result.Kind kind = in.getEnum(Result.Kind.values());
         ByteBuffer value = ByteBuffer.wrap(in.getBytes(Result.VALUE_LIMIT));
         return new Result(member, kind, value, in.getText(8 * Result.VALUE_LIMIT));
     }
@@ -76,7 +76,11 @@ final class ValueCodec {
     static Decision decision(ByteReader in) {
         Receipt receipt = new Receipt(in.getLong(), in.getLong());
         long decidedAt = in.getLong();
-        return new Decision(receipt, decidedAt, status(in), in.getList(Limits.TARGETS, ValueCodec::result));
+        return new Decision(
+                receipt,
+                decidedAt,
+                in.getEnum(Decision.Status.values()),
+                in.getList(Limits.TARGETS, ValueCodec::result));
     }
 
     static void link(ByteWriter out, HashChain.Link link) {
@@ -95,23 +99,12 @@ final class ValueCodec {
         long decidedAt = in.getLong();
         String type = in.getText(ChangeProposal.NAME_BYTES);
         MemberId origin = in.getId();
-        HashChain.Facts facts = new HashChain.Facts(receipt, decidedAt, type, origin, status(in));
+        HashChain.Facts facts =
+                new HashChain.Facts(receipt, decidedAt, type, origin, in.getEnum(Decision.Status.values()));
         return new HashChain.Link(number, facts, hash(in));
     }
 
     static byte[] hash(ByteReader in) {
         return in.getRaw(HashChain.HASH_BYTES);
-    }
-
-    private static Decision.Status status(ByteReader in) {
-        return Decision.Status.values()[ordinal(in, Decision.Status.values().length)];
-    }
-
-    private static int ordinal(ByteReader in, int bound) {
-        int ordinal = in.getByte();
-        if (ordinal >= bound) {
-            throw new MalformedException("constant " + ordinal + " of " + bound);
-        }
-        return ordinal;
     }
 }

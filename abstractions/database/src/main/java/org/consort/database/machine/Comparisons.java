@@ -7,7 +7,6 @@ import org.consort.database.Comparison.Operator;
 import org.consort.database.Transaction;
 import org.consort.models.Names;
 import org.consort.spi.ByteReader;
-import org.consort.spi.MalformedException;
 import org.jspecify.annotations.Nullable;
 
 /** Evaluates the conditions of a branch against the stored rows, which are those before the transaction. */
@@ -31,8 +30,8 @@ final class Comparisons {
     private static boolean holds(ByteReader in, Table table, RowBudget budget) {
         byte[] from = Fields.key(in, 0);
         Optional<byte[]> to = Fields.rangeEnd(in, from);
-        Field field = constant(in, FIELDS);
-        Operator operator = constant(in, OPERATORS);
+        Field field = in.getEnum(FIELDS);
+        Operator operator = in.getEnum(OPERATORS);
         long number = in.getLong();
         byte[] value = in.getBytes(Limits.VALUE_BYTES);
         boolean isEmpty = true;
@@ -65,13 +64,5 @@ final class Comparisons {
             case LESS -> order < 0;
             case GREATER -> order > 0;
         };
-    }
-
-    private static <E> E constant(ByteReader in, E[] all) {
-        int ordinal = in.getByte();
-        if (ordinal >= all.length) {
-            throw new MalformedException("a comparison of kind " + ordinal);
-        }
-        return all[ordinal];
     }
 }

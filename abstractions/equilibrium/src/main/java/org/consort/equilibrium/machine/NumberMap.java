@@ -5,10 +5,10 @@ import java.util.AbstractSet;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Map;
-import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.consort.spi.ComputedList;
 import org.jspecify.annotations.Nullable;
 
 /** Names with numbers, in the order of the names. Immutable. Members keep large values for long, and this takes half of the memory of a tree. */
@@ -98,22 +98,8 @@ final class NumberMap extends AbstractMap<String, Long> {
 
             @Override
             public Iterator<Entry<String, Long>> iterator() {
-                return new Iterator<>() {
-                    private int next;
-
-                    @Override
-                    public boolean hasNext() {
-                        return next < names.length;
-                    }
-
-                    @Override
-                    public Entry<String, Long> next() {
-                        if (!hasNext()) {
-                            throw new NoSuchElementException();
-                        }
-                        return Map.entry(names[next], numbers[next++]);
-                    }
-                };
+                return ComputedList.of(names.length, i -> Map.entry(names[i], numbers[i]))
+                        .iterator();
             }
         };
     }

@@ -2,7 +2,6 @@ package org.consort.equilibrium.machine;
 
 import java.math.BigDecimal;
 import java.math.MathContext;
-import java.util.ArrayList;
 import java.util.List;
 import org.consort.equilibrium.AgreementKind;
 import org.consort.equilibrium.Average;
@@ -22,11 +21,7 @@ final class NumberTable extends HeldValue {
     }
 
     static NumberTable read(ByteReader in) {
-        List<NumberReport> reports = new ArrayList<>();
-        for (int left = in.getInt(0, Limits.ROWS); left > 0; left--) {
-            reports.add(NumberReport.read(in));
-        }
-        return new NumberTable(reports);
+        return new NumberTable(in.getList(Limits.ROWS, NumberReport::read));
     }
 
     @Override

@@ -5,7 +5,6 @@ import org.consort.MemberId;
 import org.consort.service.ServiceInfo.Role;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
-import org.consort.spi.MalformedException;
 
 /**
  * The part that a member has in a service. It belongs to the replicated state.
@@ -52,15 +51,12 @@ record Replica(
 
     static Replica read(ByteReader in) {
         MemberId member = in.getId();
-        int role = in.getByte();
-        if (role >= Role.values().length) {
-            throw new MalformedException("role " + role);
-        }
+        Role role = in.getEnum(Role.values());
         long since = in.getLong();
         Optional<MemberId> donor = in.getFlag() ? Optional.of(in.getId()) : Optional.empty();
         return new Replica(
                 member,
-                Role.values()[role],
+                role,
                 since,
                 donor,
                 in.getInt(),

@@ -25,11 +25,9 @@ final class ProtocolFaultInjector {
             with(f.who(), host -> host.simThread().slow(f.burstMicros() * 1_000));
             later(f.millis(), () -> with(f.who(), host -> host.simThread().slow(0)));
         } else if (fault instanceof Fault.FalseSuspicion f) {
-            with(
-                    f.who(),
-                    host -> withHost(f.whom(), t -> host.detector().force(t.id(), f.millis() * VirtualClock.MILLI)));
+            with(f.who(), host -> with(f.whom(), t -> host.detector().force(t.id(), f.millis() * VirtualClock.MILLI)));
         } else if (fault instanceof Fault.FalseEvidence f) {
-            with(f.who(), host -> withHost(f.whom(), t -> host.detector().evidence(t.id())));
+            with(f.who(), host -> with(f.whom(), t -> host.detector().evidence(t.id())));
         } else if (fault instanceof Fault.ClockJump f) {
             with(f.who(), host -> host.jumpClock(f.millis() * VirtualClock.MILLI));
         } else if (fault instanceof Fault.Join f) {
@@ -91,10 +89,6 @@ final class ProtocolFaultInjector {
 
     private void with(String name, Consumer<MinimalHost> action) {
         processes.host(name).ifPresent(action);
-    }
-
-    private void withHost(String name, Consumer<MinimalHost> action) {
-        with(name, action);
     }
 
     private void later(long millis, Runnable end) {

@@ -60,12 +60,9 @@ public record JoinResponse(
     }
 
     public static JoinResponse read(ByteReader in) {
-        int verdict = in.getByte();
-        if (verdict >= Verdict.values().length) {
-            throw new MalformedException("join response " + verdict + " is not known");
-        }
+        Verdict verdict = in.getEnum(Verdict.values());
         JoinResponse response = new JoinResponse(
-                Verdict.values()[verdict],
+                verdict,
                 in.getText(),
                 in.getText(),
                 ViewCodec.texts(in),

@@ -1,6 +1,5 @@
 package org.consort.host.wire;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.consort.spi.ByteReader;
@@ -85,15 +84,13 @@ public record StateCopy(
         int kind = in.getByte();
         in.check(kind < Kind.values().length, "a copy of an unknown kind");
         return new StateCopy(
-                Kind.values()[kind], in.getFlag(), in.getLong(), in.getLong(), in.getLong(), tail(in), side(in));
-    }
-
-    private static List<Long> tail(ByteReader in) {
-        List<Long> tail = new ArrayList<>();
-        for (int left = in.count(TAIL_LIMIT, Long.BYTES); left > 0; left--) {
-            tail.add(in.getLong());
-        }
-        return tail;
+                Kind.values()[kind],
+                in.getFlag(),
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.getList(TAIL_LIMIT, ByteReader::getLong),
+                side(in));
     }
 
     private static Optional<Side> side(ByteReader in) {

@@ -32,7 +32,7 @@ public final class ViewCodec {
         long line = in.getLong();
         long number = in.getLong();
         long index = in.getLong();
-        View.Policy policy = policy(in.getByte());
+        View.Policy policy = in.getEnum(View.Policy.values());
         int nextOrdinal = in.getInt();
         List<String> quorumOf = texts(in);
         List<Member> members = MemberCodec.readAll(in, Integer.MAX_VALUE);
@@ -64,13 +64,5 @@ public final class ViewCodec {
     public static void texts(ByteWriter out, List<String> texts) {
         out.putInt(texts.size());
         texts.forEach(out::putText);
-    }
-
-    private static View.Policy policy(int number) {
-        View.Policy[] all = View.Policy.values();
-        if (number >= all.length) {
-            throw new MalformedException("policy " + number + " is not known");
-        }
-        return all[number];
     }
 }
