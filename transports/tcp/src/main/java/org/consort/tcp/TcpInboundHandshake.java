@@ -145,7 +145,12 @@ final class TcpInboundHandshake extends InboundHandshake<TcpChannel> {
         public void channelActive(ChannelHandlerContext context) {
             timer = context.executor()
                     .schedule(
-                            TcpInboundHandshake.this::timedOut,
+                            () -> {
+                                // Netty reports a close later, so the timer may not be cancelled yet.
+                                if (context.channel().isActive()) {
+                                    timedOut();
+                                }
+                            },
                             accepted.context().handshakeMillis(),
                             TimeUnit.MILLISECONDS);
         }
