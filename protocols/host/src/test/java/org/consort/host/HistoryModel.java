@@ -42,6 +42,7 @@ final class HistoryModel implements StateMachine {
 
         boolean supportsHandover;
         boolean closesStream;
+        boolean failsToRestore;
 
         @Override
         public Object api() {
@@ -64,6 +65,7 @@ final class HistoryModel implements StateMachine {
 
     public static final class Factory implements ModelFactory {
         WireVersion wire = WireVersion.FIRST;
+        boolean failsToRestore;
 
         @Override
         public WireVersion wire() {
@@ -83,7 +85,9 @@ final class HistoryModel implements StateMachine {
         @Override
         public Model create(Settings settings, Group group) {
             settings.allow(List.of());
-            return new NodeModel();
+            NodeModel model = new NodeModel();
+            model.failsToRestore = failsToRestore;
+            return model;
         }
     }
 
@@ -207,6 +211,9 @@ final class HistoryModel implements StateMachine {
 
     @Override
     public void restore(InputStream in) throws IOException {
+        if (node.failsToRestore) {
+            throw new IOException("planted");
+        }
         DataInputStream data = new DataInputStream(in);
         entries.clear();
         for (int i = data.readInt(); i > 0; i--) {

@@ -171,6 +171,60 @@ class ModelBundleUpdatesTest {
         assertInstanceOf(Outcome.Done.class, after.join());
     }
 
+    private void isolateAll() {
+        cluster.network.cutBoth("at-a", "at-b");
+        cluster.network.cutBoth("at-a", "at-c");
+        cluster.network.cutBoth("at-b", "at-c");
+    }
+
+    private void assertStateReturns() {
+        cluster.network.heal();
+        cluster.groups.keySet().forEach(name -> assertTrue(bring(name)));
+        cluster.awaitTogether("a", "b", "c");
+        assertTrue(cluster.history("a").entries.contains("kept"));
+    }
+
+    @Test
+    void the_state_survives_if_the_model_stays_away_while_no_member_can_leave() {
+        cluster.startAll("a", "b", "c");
+        cluster.submit("a", "kept");
+        cluster.groups.keySet().forEach(name -> assertTrue(take(name)));
+        isolateAll();
+        cluster.network.run(60_000);
+
+        assertStateReturns();
+    }
+
+    @Test
+    void the_state_survives_an_update_while_submissions_are_not_ordered() {
+        cluster.startAll("a", "b", "c");
+        cluster.submit("a", "kept");
+        isolateAll();
+        cluster.groups.keySet().forEach(name -> {
+            var unused = cluster.history(name).add("pending");
+        });
+        cluster.groups.keySet().forEach(name -> assertTrue(take(name), "a container would discard the state"));
+
+        assertStateReturns();
+    }
+
+    @Test
+    void a_version_that_fails_to_restore_the_state_can_be_rolled_back() {
+        cluster.startAll("a", "b", "c");
+        cluster.submit("a", "kept");
+        HistoryModel.Factory faulty = new HistoryModel.Factory();
+        faulty.failsToRestore = true;
+        cluster.groups.forEach((name, group) -> {
+            assertTrue(take(name));
+            cluster.modules.get(name).models.add(faulty);
+            var unused = ConsortNode.moduleAdded(group, faulty);
+        });
+        cluster.network.run(20_000);
+        cluster.groups.keySet().forEach(name -> assertTrue(take(name)));
+
+        assertStateReturns();
+    }
+
     @Test
     void with_a_limit_of_0_bundles_are_not_replaced_in_place() {
         cluster.settings = cluster.settings.with("replace.limit.ms", "0");

@@ -595,6 +595,9 @@ public final class LocalMember {
             // The machines have taken it over, and have stopped in the middle of a block.
             state.retained().discard();
         }
+        // The host also ejects members, for example if a model is missing. That may happen to all at once, and their
+        // state is sound.
+        boolean isEjectedByModel = context.isEjected() && context.distrusted().get();
         if (end == End.DIVERGED || end == End.EJECTED) {
             context.distrusted().set(true);
         }
@@ -602,9 +605,8 @@ public final class LocalMember {
             state.retained().retainAgain(state);
         }
         if (context.phase() == Phase.MEMBER
-                && (!context.isEjected()
-                        || end == End.PROTOCOL_FAILED && !context.distrusted().get())
-                && (end == End.RENEWED || end == End.EXCLUDED || end == End.PROTOCOL_FAILED)) {
+                && !isEjectedByModel
+                && (end == End.RENEWED || end == End.EXCLUDED || end == End.EJECTED || end == End.PROTOCOL_FAILED)) {
             state.retained().retainAsFallback(state, protocolFailure.isPresent());
         }
         if (end == End.DIVERGED || end == End.EJECTED) {

@@ -234,7 +234,7 @@ public final class ModelBundleUpdates {
     /**
      * The current version of a model is about to be removed.
      *
-     * @param gone completes with true when nothing here uses it any more; with false if it can't be removed while this member runs
+     * @param gone completes with true when nothing here uses it any more
      */
     void removing(ModelSlot slot, CompletableFuture<Boolean> gone) {
         Update update = new Update(slot, gone);
@@ -269,20 +269,18 @@ public final class ModelBundleUpdates {
         if (update.settled || !update.slot.isEnabled()) {
             saveWhenIdle(update);
         } else if (!update.gone.isDone()) {
-            keepOldVersion(update);
+            rejoin(update);
         }
     }
 
-    /** This member's submissions are not answered in time. The old machine stays, since only it could answer the submitters. */
-    private void keepOldVersion(Update update) {
+    /** This member's submissions are not answered in time. Only the old machine could answer them, so the member ends and retains its state. */
+    private void rejoin(Update update) {
         LOG.warn(
                 "CONSORT-H602 group={} model={} can't be replaced in place now: the group is not ordering this"
                         + " node's submissions",
                 context.name(),
                 update.slot.name());
-        context(update).refuse(Optional.empty());
-        forget(update);
-        update.gone.complete(false);
+        context.finish(End.RENEWED, "model '" + update.slot.name() + "' is being replaced at " + context.self());
     }
 
     private ModelContext context(Update update) {
@@ -370,7 +368,7 @@ public final class ModelBundleUpdates {
     /**
      * Another version of a model was added.
      *
-     * @param back completes with true when it serves, with false if it can't
+     * @param back completes with true when it serves, or has failed and is no longer used
      */
     void added(ModelSlot slot, CompletableFuture<Boolean> back) {
         Update update = updates.get(slot.number());
@@ -386,6 +384,11 @@ public final class ModelBundleUpdates {
             Optional<String> failure = restore(machine, update);
             context.execute(() -> {
                 if (failure.isPresent()) {
+                    // The saved state waits for a working version: it may be the group's last.
+                    machine.stop();
+                    next.close();
+                    slot.leave(update.refusal());
+                    back.complete(true);
                     eject(update, failure.get());
                 } else {
                     resume(update, machine);
@@ -400,7 +403,7 @@ public final class ModelBundleUpdates {
             return Optional.empty();
         } catch (IOException | RuntimeException | Error e) {
             LOG.error(
-                    "CONSORT-H603 model={} its new version can't restore what the old one saved",
+                    "CONSORT-H603 model={} its new version can't restore what the old one saved: install a working version",
                     update.slot.name(),
                     e);
             return Optional.of("its new version can't restore what the old one saved: " + e);
