@@ -151,6 +151,16 @@ final class EmbeddedContainer implements AutoCloseable {
         return (List<?>) deploy.getClass().getMethod("problems").invoke(deploy);
     }
 
+    /** The problems that {@code status} reports. */
+    String problems() throws Exception {
+        Object problems = framework
+                .getBundleContext()
+                .getService(find("org.consort.shell.Problems", "").iterator().next());
+        var found = problems.getClass().getDeclaredMethod("found");
+        found.setAccessible(true);
+        return found.invoke(problems).toString();
+    }
+
     /** What the container logged. */
     String log() {
         return home.log();

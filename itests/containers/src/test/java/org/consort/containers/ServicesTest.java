@@ -1,18 +1,22 @@
 package org.consort.containers;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The assembled bundles in this JVM: what counts is which services are there, since a bundle may be active and do nothing. */
 @Tag("full")
 class ServicesTest extends ContainerFixture {
+
+    private static final String NODE = "org.consort.node";
 
     @Test
     void a_configured_container_offers_its_group_transport_protocol_and_models() throws Exception {
@@ -27,13 +31,45 @@ class ServicesTest extends ContainerFixture {
     }
 
     @Test
-    void two_containers_in_one_process_form_one_group() throws Exception {
-        List<TestHome> homes = TestHome.make(folder, "a", "b");
-        EmbeddedContainer first = embed(homes.get(0));
-        EmbeddedContainer second = embed(homes.get(1));
+    void a_new_configuration_restarts_a_node_until_it_has_formed_a_group_with_another() throws Exception {
+        List<TestHome> homes = TestHome.make(folder, "b", "a");
+        // It is not the first seed, so it has no state until the other node starts.
+        TestHome home = homes.get(1);
+        home.configure(NODE, "nmae = a");
+        EmbeddedContainer first = embed(home);
+        first.awaitService("org.consort.shell.Problems", "");
+        awaitProblem(first, "nmae");
+        assertFalse(first.problems().contains("Accepted"), first.problems());
+        for (String name : List.of("corrected", "a")) {
+            home.configure(NODE, "name = " + name);
+            first.awaitService("org.consort.Node", "(name=" + name + ")");
+            first.awaitState("JOINING");
+        }
+        EmbeddedContainer second = embed(homes.get(0));
 
         first.awaitMembers(2);
         second.awaitMembers(2);
+        Object member = first.ask("self");
+
+        home.configure(NODE, "name = renamed");
+        awaitProblem(first, "continues with its previous settings");
+        home.configure(NODE, "name = a");
+        Await.until("no problems", () -> first.problems().equals("[]"), first::log);
+        home.configure(NODE, "mistyped = a");
+        awaitProblem(first, "mistyped");
+        Files.delete(home.folder().resolve("etc/" + NODE + ".cfg"));
+        awaitProblem(first, "configuration is missing");
+        home.configure(NODE, "name = renamed");
+        awaitProblem(first, "continues with its previous settings");
+        assertEquals(member, first.ask("self"));
+
+        first.bundle("consort-host").update();
+        first.awaitService("org.consort.Node", "(name=renamed)");
+        first.awaitMembers(2);
+    }
+
+    private static void awaitProblem(EmbeddedContainer container, String text) throws Exception {
+        Await.until(text, () -> container.problems().contains(text), container::log);
     }
 
     @Test

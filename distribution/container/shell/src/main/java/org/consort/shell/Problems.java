@@ -110,6 +110,7 @@ public final class Problems {
                         .forEach(each -> problem(each).ifPresent(found::add));
             }
         }
+        missingNode().ifPresent(found::add);
         lateStart().ifPresent(found::add);
         etcdStart().ifPresent(found::add);
         found.addAll(unreadFiles());
@@ -125,6 +126,18 @@ public final class Problems {
         found.addAll(outdatedFiles());
         found.addAll(schedulers());
         return withoutConsequences(found);
+    }
+
+    /** A running node outlives its configuration, so the operator would otherwise find out at the next start. */
+    private Optional<Problem> missingNode() {
+        return configurations("(service.pid=" + NODE_PID + ")").isEmpty()
+                        && !configurations("(service.factoryPid=" + GROUP_PID + ")")
+                                .isEmpty()
+                ? Optional.of(new Problem(
+                        NODE_PID + ": this configuration is missing, and the node can't start without it: create etc/"
+                                + NODE_PID + ".cfg",
+                        false))
+                : Optional.empty();
     }
 
     private List<Problem> unreadFiles() {
@@ -368,7 +381,9 @@ public final class Problems {
                     ? Optional.empty()
                     : Optional.of(new Problem(reason.startsWith(name + ": ") ? reason : name + ": " + reason, true));
         }
-        if (component.state == ComponentConfigurationDTO.UNSATISFIED_REFERENCE) {
+        // The node waits only for its configuration, whose problems are reported separately.
+        if (component.state == ComponentConfigurationDTO.UNSATISFIED_REFERENCE
+                && !name.equals("org.consort.host.osgi.NodeComponent")) {
             return Optional.of(new Problem(name + ": waits for " + waitsFor(component), false));
         }
         return Optional.empty();

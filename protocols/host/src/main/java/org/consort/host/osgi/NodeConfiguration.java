@@ -68,7 +68,7 @@ public final class NodeConfiguration {
             }
             if (present.isNodeNeeded.getAsBoolean()) {
                 throw new IllegalArgumentException(
-                        "org.consort.node: the node continues with its previous settings, because it holds the state of a group. To apply the change, restart the containers one at a time");
+                        "org.consort.node: the node continues with its previous settings, because it holds the state of a group. To apply the change, restart the containers one at a time. A group in memory loses its state unless another member is active");
             }
             present.withdraw.run();
         }
