@@ -23,7 +23,7 @@ import org.consort.host.ConsortNode;
 import org.consort.host.RejoinPermit;
 import org.consort.spi.Blocking;
 import org.consort.spi.model.ModelFactory;
-import org.consort.spi.protocol.ProtocolFactory;
+import org.consort.spi.transport.Transport;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -266,8 +266,8 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
             return false;
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn("CONSORT-H702 group={} has not released {} in time", from.name(), module, e);
-            // If the protocol hangs, the watchdog ends the member. Leaving would discard the state.
-            return module instanceof ProtocolFactory;
+            // Leaving would discard the state. The watchdog ends a hang, and a model may just be slow to save.
+            return !(module instanceof Transport);
         }
     }
 

@@ -104,9 +104,9 @@ public final class RetainedState {
         }
         if (!of.isDurable()) {
             remember(of, nextLine);
-            take(of);
+            take(of, false);
         } else if (index == 0) {
-            take(of);
+            take(of, false);
         }
     }
 
@@ -127,8 +127,7 @@ public final class RetainedState {
             if (isOnDisk) {
                 preferLog();
             }
-            take(of);
-            isSpare = of.isDurable();
+            take(of, of.isDurable());
             requireFullTransfer();
         } catch (RuntimeException | Error e) {
             // The member has to end, even if a model can't take a snapshot.
@@ -150,8 +149,9 @@ public final class RetainedState {
                 host.environment().dataDirectory(), host.requestedSettings().name(), of.view());
     }
 
-    private void take(GroupState of) {
+    private void take(GroupState of, boolean asSpare) {
         close();
+        isSpare = asSpare;
         LocalSnapshot taken = new LocalSnapshot(
                 of.head(),
                 host.executors().transfer(),
@@ -229,7 +229,7 @@ public final class RetainedState {
             if (index != 0) {
                 remember(of, of.view().line());
             }
-            take(of);
+            take(of, false);
         }
         if (wasResumed && !isTrusted) {
             position = LogPosition.NONE;
