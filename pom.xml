@@ -53,6 +53,7 @@
     <module>abstractions/objects</module>
     <module>itests/simulation</module>
     <module>itests/benchmarks</module>
+    <module>distribution/management/commands</module>
     <module>distribution/container/launcher</module>
     <module>distribution/container/shell</module>
     <module>distribution/container/deployer</module>
@@ -302,6 +303,11 @@
       <dependency>
         <groupId>org.consort</groupId>
         <artifactId>consort-launcher</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
+        <artifactId>consort-commands</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

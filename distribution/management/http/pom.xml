@@ -28,8 +28,8 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-commands</artifactId>
     </dependency>
     <dependency>
       <groupId>org.osgi</groupId>

@@ -47,6 +47,7 @@
         <exclude>org.consort:consort-launcher</exclude>
         <exclude>org.consort:consort-demo</exclude>
         <exclude>org.consort:consort-host</exclude>
+        <exclude>org.consort:consort-commands</exclude>
         <exclude>org.consort:consort-shell</exclude>
         <exclude>org.consort:consort-http</exclude>
         <exclude>org.consort:consort-scheduler</exclude>
@@ -69,6 +70,7 @@
       <outputDirectory>bundles/5</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
+        <include>org.consort:consort-commands</include>
         <include>org.consort:consort-shell</include>
       </includes>
     </dependencySet>

@@ -38,6 +38,7 @@
 
   <feature name="consort-commands" version="${project.version}" description="The shell commands">
     <feature version="${project.version}">consort</feature>
+    <bundle>mvn:org.consort/consort-commands/${project.version}</bundle>
     <bundle>mvn:org.consort/consort-shell/${project.version}</bundle>
   </feature>
 

@@ -30,6 +30,7 @@ record Module(String path, Path folder) {
     static final String OBJECTS = "abstractions/objects";
 
     static final String TESTKIT = "itests/testkit";
+    static final String COMMANDS = "distribution/management/commands";
 
     /** Its doctor greets seeds as a member does, at the group's security level, and its offline tools read logs. */
     private static final String LAUNCHER = "distribution/container/launcher";
@@ -59,6 +60,9 @@ record Module(String path, Path folder) {
     /** True if main code of this module may use main code of the other. */
     boolean maySee(Module other) {
         if (equals(other) || other.path.equals(API) || takesAlong(other)) {
+            return true;
+        }
+        if (other.path.equals(COMMANDS) && path.startsWith("distribution/")) {
             return true;
         }
         if (path.equals(TESTKIT) || path.equals(LAUNCHER)) {

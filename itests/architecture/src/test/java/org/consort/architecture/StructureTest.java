@@ -92,7 +92,7 @@ class StructureTest {
         Map<String, String> guards = Map.of(
                 ".database.Database.",
                 "ClientDatabase",
-                ".SchedulerTracker.of(",
+                ".NodeServices.scheduler(",
                 "ClientScheduler",
                 ".FeatureReader.read(",
                 "ClientDeployer",
@@ -107,8 +107,10 @@ class StructureTest {
                 ".Group.changeVoters(",
                 "ApiRequest");
         Set<String> users = new TreeSet<>();
-        for (JavaClass type : all.get(Repository.modules(module -> module.path().equals("distribution/management/http"))
-                .get(0))) {
+        for (JavaClass type :
+                Repository.modules(module -> module.path().matches("distribution/management/(commands|http)")).stream()
+                        .flatMap(module -> all.get(module).stream())
+                        .toList()) {
             type.getAccessesFromSelf()
                     .forEach(access -> guards.forEach((resource, guard) -> {
                         if (access.getTarget().getFullName().contains(resource)) {
@@ -132,7 +134,7 @@ class StructureTest {
                 .forEach(type -> readers.add(type.getSimpleName())));
 
         assertEquals(
-                Set.of("DemoMember", "EventHistory", "GroupPulse", "PulseHandlers", "StatisticsSample", "StatusTables"),
+                Set.of("DemoMember", "EventHistory", "GroupPulse", "GroupHandlers", "StatisticsSample", "StatusTables"),
                 readers);
     }
 

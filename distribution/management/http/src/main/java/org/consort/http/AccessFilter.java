@@ -14,6 +14,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.consort.commands.ApiResponse;
+import org.consort.commands.Problem;
+import org.consort.commands.Refusals;
 import org.consort.spi.Role;
 import org.consort.spi.TokenFile;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +47,7 @@ final class AccessFilter implements Preprocessor {
 
     /**
      * Requires a token for all requests only if {@code credentials} is configured. Otherwise a token is still
-     * recognised, for the requests that require one: see {@link #unknown}.
+     * recognised, for the requests that require one: see {@link Refusals#unauthenticated}.
      */
     AccessFilter(HttpSettings settings, TokenFile tokens, AuditLog audit, Consumer<ServletRequest> admitted) {
         names.add(settings.host().contains(":") ? "[" + settings.host() + "]" : settings.host());
@@ -69,7 +72,7 @@ final class AccessFilter implements Preprocessor {
         } catch (Problem e) {
             ApiResponse refusal = e.response();
             audit.denied(asked, refusal.status());
-            refusal.send((HttpServletResponse) response);
+            BodyWriter.send(refusal, (HttpServletResponse) response);
             return;
         }
         ((HttpServletResponse) response).setHeader("X-Frame-Options", "SAMEORIGIN");
@@ -101,7 +104,7 @@ final class AccessFilter implements Preprocessor {
         Optional<TokenFile.Client> client = client(request.getHeader("Authorization"));
         if (client.isEmpty()) {
             if (asks) {
-                throw unknown("");
+                throw Refusals.unauthenticated("");
             }
             return request;
         }
@@ -109,7 +112,7 @@ final class AccessFilter implements Preprocessor {
         request.setAttribute(ServletContextHelper.REMOTE_USER, client.get().name());
         Role role = client.get().role();
         if (role == Role.READ && !READING.contains(request.getMethod())) {
-            throw lacks(Role.WRITE);
+            throw Refusals.missingRole(Role.WRITE);
         }
         return new HttpServletRequestWrapper(request) {
             @Override
@@ -117,25 +120,6 @@ final class AccessFilter implements Preprocessor {
                 return Role.of(name).filter(role::includes).isPresent();
             }
         };
-    }
-
-    /** The response to a client whose token has too few rights. */
-    static Problem lacks(Role role) {
-        return new Problem(
-                Problem.FORBIDDEN,
-                "wrong-role",
-                "this request requires a token with the role '" + role.label()
-                        + "': see the NAME:ROLE = TOKEN lines in the credentials file");
-    }
-
-    /** The response to a request without a valid token, with an optional reason why one is required. */
-    static Problem unknown(String why) {
-        return new Problem(
-                        Problem.UNAUTHORIZED,
-                        "no-credentials",
-                        why + "send a token from the credentials file: 'Authorization: Bearer TOKEN'")
-                // Browsers consider only the first scheme, and ask the user for a password only for this one.
-                .header("WWW-Authenticate", "Basic realm=\"consort\"");
     }
 
     private Optional<TokenFile.Client> client(@Nullable String authorization) {

@@ -4,11 +4,19 @@ import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.time.Duration;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 import org.consort.Group;
-import org.consort.feature.FeatureReader;
+import org.consort.commands.ApiRequest;
+import org.consort.commands.ApiResponse;
+import org.consort.commands.Caller;
+import org.consort.commands.NodeServices;
+import org.consort.commands.Problem;
+import org.consort.commands.Refusals;
+import org.consort.commands.Route;
+import org.consort.commands.Routes;
+import org.consort.commands.StreamedBody;
 import org.consort.spi.Role;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +32,9 @@ final class ApiServlet extends HttpServlet {
     private static final byte[] NO_BODY = {};
     private static final long STOP_MILLIS = 2_000;
 
-    private final transient ApiRequest.ServerContext serverContext;
+    private final transient NodeServices node;
+    private final transient HttpSettings.Bounds bounds;
+    private final transient PulseHandlers pulses;
     private final transient EventStreams streams;
     private final transient Routes routes;
     private final transient AuditLog audit;
@@ -32,37 +42,40 @@ final class ApiServlet extends HttpServlet {
     private final transient Exchanges exchanges = new Exchanges();
     private final transient Semaphore reserve = new Semaphore(HttpListener.RESERVED_THREADS);
 
-    ApiServlet(HttpSettings.Bounds bounds, AuditLog audit) {
+    ApiServlet(NodeServices node, HttpSettings.Bounds bounds, AuditLog audit) {
         this.audit = audit;
-        this.serverContext = new ApiRequest.ServerContext(
-                new GroupTracker(), new SchedulerTracker(), new CopyOnWriteArrayList<>(), bounds, audit, exchanges);
+        this.node = node;
+        this.bounds = bounds;
         this.streams = new EventStreams(bounds);
-        this.routes = new Routes(streams);
+        this.pulses = new PulseHandlers(streams.room());
+        this.routes = new Routes(Stream.concat(Stream.of(streams.route()), pulses.routes().stream())
+                .toList());
         this.room = new Semaphore(bounds.requests());
     }
 
     @Override
     protected void service(HttpServletRequest request, HttpServletResponse response) throws IOException {
         if (exchanges.isStopping()) {
-            Refusals.stopping().response().send(response);
+            BodyWriter.send(Refusals.stopping().response(), response);
             return;
         }
         exchanges.begin();
         try {
             Routes.Found found = routes.find(request.getMethod(), request.getRequestURI());
             if (streams.isFor(found.route(), request)) {
-                ApiRequest asked = new ApiRequest(request, found, NO_BODY, serverContext);
+                ApiRequest asked = check(request, found, NO_BODY);
                 streams.serve(asked, request, response);
             } else if (needsBody(found.route()) && BodyReader.hasBody(request)) {
                 Exchange exchange = exchanges.begin(request, response);
-                var unused = BodyReader.read(exchange, request, serverContext.bounds())
+                var unused = BodyReader.read(exchange, request, bounds)
                         .thenApply(body -> answer(request, found, body))
                         .exceptionally(failure -> Problem.of(failure).response())
                         .thenAccept(exchange::send);
             } else {
                 ApiResponse answer = answer(request, found, NO_BODY);
                 if (answer.content() instanceof StreamedBody stream) {
-                    stream.run(response);
+                    BodyWriter.writeHeaders(answer, response, -1);
+                    stream.run(response.getOutputStream());
                 } else {
                     exchanges.begin(request, response).send(answer);
                 }
@@ -70,10 +83,10 @@ final class ApiServlet extends HttpServlet {
         } catch (Problem e) {
             ApiResponse refusal = e.response();
             audit.responded(request, Role.READ, refusal.status());
-            refusal.send(response);
+            BodyWriter.send(refusal, response);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            stopping().send(response);
+            BodyWriter.send(stopping(), response);
         } finally {
             exchanges.end();
         }
@@ -102,7 +115,7 @@ final class ApiServlet extends HttpServlet {
                     .response();
         }
         try {
-            ApiRequest asked = new ApiRequest(request, found, body, serverContext);
+            ApiRequest asked = check(request, found, body);
             return route.handler().response(asked);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -122,28 +135,30 @@ final class ApiServlet extends HttpServlet {
 
     /** Adds a group. */
     void add(Group group) {
-        serverContext.groups().add(group);
+        pulses.add(group);
         streams.add(group);
     }
 
     /** Removes a group. */
     void remove(Group group) {
-        serverContext.groups().remove(group);
+        pulses.remove(group);
         streams.remove(group);
     }
 
-    SchedulerTracker schedulers() {
-        return serverContext.schedulers();
+    Routes routes() {
+        return routes;
     }
 
-    List<FeatureReader> featureReaders() {
-        return serverContext.featureReaders();
+    /** @throws Problem if the client may not use the route */
+    ApiRequest check(HttpServletRequest request, Routes.Found found, byte[] body) {
+        Caller caller = new HttpCaller(request, Duration.ofMillis(bounds.timeoutMillis()), audit, exchanges);
+        return new ApiRequest(caller, found, request.getQueryString(), body, node);
     }
 
     /** Ends all event streams, and waits a little for the responses to other requests. */
     void close() {
         streams.close();
-        serverContext.groups().pulses().close();
+        pulses.close();
         if (!exchanges.stop(STOP_MILLIS)) {
             LOG.info("stopping the server although some requests are still in progress");
         }

@@ -4,6 +4,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import org.consort.commands.Problem;
 import org.consort.spi.Role;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

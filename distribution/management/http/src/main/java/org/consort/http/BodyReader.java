@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.consort.commands.Problem;
 
 /** Reads the body of a request as it arrives. No thread waits for it, and memory is allocated only for bytes that have arrived. */
 final class BodyReader implements ReadListener {

@@ -2,7 +2,10 @@ package org.consort.http;
 
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.WriteListener;
+import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import org.consort.commands.ApiResponse;
+import org.consort.commands.Json;
 
 /** Writes the body of a response as fast as the client reads it. No thread waits for the client. */
 final class BodyWriter implements WriteListener {
@@ -37,5 +40,22 @@ final class BodyWriter implements WriteListener {
     @Override
     public void onError(Throwable failure) {
         exchange.end();
+    }
+
+    /** Sends a response on the request's thread, which waits for the client. */
+    static void send(ApiResponse answer, HttpServletResponse response) throws IOException {
+        byte[] body = Json.write(answer.content());
+        writeHeaders(answer, response, body.length);
+        response.getOutputStream().write(body);
+    }
+
+    /** Sets the status and the headers. The length is -1 if it is unknown. */
+    static void writeHeaders(ApiResponse answer, HttpServletResponse response, int bodyBytes) {
+        response.setStatus(answer.status());
+        response.setContentType(answer.type());
+        response.setHeader("Cache-Control", "no-store");
+        response.setHeader("X-Content-Type-Options", "nosniff");
+        answer.headers().forEach(response::setHeader);
+        response.setContentLength(bodyBytes);
     }
 }

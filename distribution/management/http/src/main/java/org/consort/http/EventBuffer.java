@@ -21,6 +21,7 @@ import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.Receipt;
 import org.consort.View;
+import org.consort.commands.GroupJson;
 import org.consort.control.Control;
 import org.consort.control.HistoryHead;
 import org.jspecify.annotations.Nullable;

@@ -12,6 +12,7 @@ import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.Registration;
 import org.consort.View;
+import org.consort.commands.ApiRequest;
 
 /**
  * Fills a group's event buffer while it has readers, and for some minutes longer, so that a reader that reconnects misses nothing. Without readers,

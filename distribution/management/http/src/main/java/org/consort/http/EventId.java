@@ -4,6 +4,8 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consort.Receipt;
+import org.consort.commands.GroupJson;
+import org.consort.commands.Query;
 
 /**
  * Identifies an event, as {@code EPOCH:INDEX} or {@code EPOCH:INDEX:LINE}.

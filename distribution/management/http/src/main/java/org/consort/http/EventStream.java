@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.consort.Receipt;
+import org.consort.commands.Json;
 
 /**
  * One client's stream of events: a line of JSON for each or, if the client asks for them, Server-Sent Events. It has no queue. Where events are missing, since

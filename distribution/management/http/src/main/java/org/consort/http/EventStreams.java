@@ -10,6 +10,11 @@ import java.util.concurrent.Semaphore;
 import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.Receipt;
+import org.consort.commands.ApiRequest;
+import org.consort.commands.ApiResponse;
+import org.consort.commands.Problem;
+import org.consort.commands.Route;
+import org.consort.spi.Role;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +43,9 @@ final class EventStreams {
 
     Route route() {
         // A HEAD request gets no stream.
-        return Route.get(PATH, request -> ApiResponse.of(Map.of())).query("after");
+        return Route.get(PATH, request -> ApiResponse.of(Map.of()))
+                .query("after")
+                .role(Role.WRITE);
     }
 
     /** Has a permit for each stream, of any kind, that may still be opened. */

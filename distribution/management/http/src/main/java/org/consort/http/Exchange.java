@@ -9,6 +9,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.consort.commands.ApiResponse;
+import org.consort.commands.Json;
+import org.consort.commands.PendingBody;
+import org.consort.commands.Problem;
+import org.consort.commands.Refusals;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,11 +79,11 @@ final class Exchange {
             ServletOutputStream out = response.getOutputStream();
             byte[] body = Json.write(answer.content());
             if (responseMemory.hold(body.length)) {
-                answer.writeHeaders(response, body.length);
+                BodyWriter.writeHeaders(answer, response, body.length);
             } else {
                 ApiResponse busy = noMemoryForResponse().response();
                 body = Json.write(busy.content());
-                busy.writeHeaders(response, body.length);
+                BodyWriter.writeHeaders(busy, response, body.length);
             }
             out.setWriteListener(new BodyWriter(this, out, body));
         } catch (IOException | IllegalStateException e) {

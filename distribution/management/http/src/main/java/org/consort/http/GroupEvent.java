@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.consort.Receipt;
+import org.consort.commands.GroupJson;
 
 /**
  * An event of a group, in the order of its log.

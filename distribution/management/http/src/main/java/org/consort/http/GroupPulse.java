@@ -11,8 +11,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.consort.Group;
-import org.consort.Registration;
 import org.consort.View;
+import org.consort.commands.GroupJson;
 
 /**
  * Samples the state of a group once a second while it has watchers, who all share the sample. It has counters and no messages, so the load of the
@@ -33,14 +33,12 @@ final class GroupPulse {
     record Sample(long number, Map<String, Object> rates, Map<String, Object> facts) {}
 
     private final Group group;
-    private final EventHistory history;
     private final RecentMessages messages;
     private final ReadProbe probe;
     private final HistogramDelta latencies = new HistogramDelta();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition more = lock.newCondition();
     private final Deque<Sample> samples = new ArrayDeque<>();
-    private Optional<Registration> listening = Optional.empty();
     private long taken;
     private long takenNanos = System.nanoTime() - EACH_NANOS;
     private long entries = -1;
@@ -49,26 +47,12 @@ final class GroupPulse {
 
     GroupPulse(Group group) {
         this.group = group;
-        this.history = new EventHistory(group);
         this.messages = new RecentMessages(group);
         this.probe = new ReadProbe(group);
     }
 
     String name() {
         return group.name();
-    }
-
-    void begin() {
-        lock.lock();
-        try {
-            listening = Optional.of(listening.orElseGet(() -> group.listen(history)));
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    EventHistory history() {
-        return history;
     }
 
     RecentMessages messages() {
@@ -155,8 +139,6 @@ final class GroupPulse {
         lock.lock();
         try {
             closed = true;
-            listening.ifPresent(Registration::close);
-            listening = Optional.empty();
             more.signalAll();
         } finally {
             lock.unlock();

@@ -6,6 +6,7 @@ import org.consort.Group;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.commands.GroupJson;
 
 /** The members in a group's statistics, which have the keys {@code member.NAME.WHAT}. */
 final class MemberMetrics {

@@ -1,15 +1,22 @@
 package org.consort.http;
 
-import jakarta.servlet.ServletOutputStream;
-import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import org.consort.Group;
+import org.consort.commands.ApiRequest;
+import org.consort.commands.ApiResponse;
+import org.consort.commands.EventHistory;
+import org.consort.commands.Json;
+import org.consort.commands.Problem;
+import org.consort.commands.Query;
+import org.consort.commands.Route;
 import org.consort.spi.Role;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +27,7 @@ final class PulseHandlers {
     private static final Logger LOG = LoggerFactory.getLogger(PulseHandlers.class);
 
     private final Semaphore room;
+    private final Map<Group, GroupPulse> pulses = new ConcurrentHashMap<>();
 
     /** @param room has a permit for each stream that may still be opened */
     PulseHandlers(Semaphore room) {
@@ -28,34 +36,34 @@ final class PulseHandlers {
 
     List<Route> routes() {
         return List.of(
-                Route.get("/v1/modules", request -> ApiResponse.of(AvailableModules.here()))
-                        .load(Route.Load.LOCAL),
-                Route.get(
-                                "/v1/groups/{group}/statistics",
-                                request -> ApiResponse.of(Map.of(
-                                        "statistics",
-                                        new TreeMap<>(request.group().statistics()))))
-                        .load(Route.Load.LOCAL),
-                Route.get("/v1/groups/{group}/history", PulseHandlers::history)
-                        .query("after")
-                        .load(Route.Load.LOCAL),
-                Route.get("/v1/groups/{group}/deliveries", PulseHandlers::deliveries)
+                Route.get("/v1/groups/{group}/deliveries", this::deliveries)
                         .query("limit")
                         .role(Role.WRITE),
                 Route.get("/v1/groups/{group}/pulse", this::pulse).load(Route.Load.LOCAL));
     }
 
-    private static GroupPulse of(ApiRequest request) {
-        return request.groups().pulses().of(request.group());
+    void add(Group group) {
+        pulses.computeIfAbsent(group, GroupPulse::new);
     }
 
-    private static ApiResponse history(ApiRequest request) {
-        long after = request.query().number("after").orElse(0L);
-        return ApiResponse.of(
-                Map.of("events", of(request).history().after(after).events()));
+    void remove(Group group) {
+        Optional.ofNullable(pulses.remove(group)).ifPresent(GroupPulse::close);
     }
 
-    private static ApiResponse deliveries(ApiRequest request) throws InterruptedException {
+    void close() {
+        pulses.keySet().forEach(this::remove);
+    }
+
+    private GroupPulse of(ApiRequest request) {
+        return Optional.ofNullable(pulses.get(request.group()))
+                .orElseThrow(() -> new Problem(
+                        Problem.NOT_FOUND,
+                        "no-such-group",
+                        "this node is joining or leaving group '"
+                                + request.group().name() + "'"));
+    }
+
+    private ApiResponse deliveries(ApiRequest request) throws InterruptedException {
         long limit = request.query().number("limit").orElse(100L);
         if (limit < 1 || limit > RecentMessages.MOST) {
             throw Query.wrong("limit", "is " + limit + ", but must be from 1 to " + RecentMessages.MOST);
@@ -65,7 +73,9 @@ final class PulseHandlers {
 
     private ApiResponse pulse(ApiRequest request) {
         GroupPulse pulse = of(request);
-        if (request.isForHeaders()) {
+        EventHistory history = request.node().history(request.group());
+        if (request.caller() instanceof HttpCaller http
+                && http.request().getMethod().equals("HEAD")) {
             return ApiResponse.of(Map.of());
         }
         if (!room.tryAcquire()) {
@@ -75,9 +85,9 @@ final class PulseHandlers {
                             "too many event streams are open on this node: close another page, or raise 'streams.limit' in org.consort.http.cfg")
                     .later();
         }
-        return ApiResponse.of((StreamedBody) response -> {
+        return ApiResponse.stream("text/event-stream;charset=utf-8", out -> {
             try {
-                write(pulse, response);
+                write(pulse, history, out);
             } catch (IOException e) {
                 LOG.debug("group={} a pulse stream client disconnected", pulse.name(), e);
             } catch (InterruptedException e) {
@@ -89,16 +99,14 @@ final class PulseHandlers {
         });
     }
 
-    private static void write(GroupPulse pulse, HttpServletResponse response) throws IOException, InterruptedException {
-        response.setContentType("text/event-stream");
-        response.setCharacterEncoding("UTF-8");
-        response.setHeader("Cache-Control", "no-store");
-        ServletOutputStream out = response.getOutputStream();
+    private static void write(GroupPulse pulse, EventHistory history, OutputStream out)
+            throws IOException, InterruptedException {
+
         Map<String, Object> content = new LinkedHashMap<>(Map.of("before", pulse.rates()));
         long told = 0;
         Optional<GroupPulse.Sample> sample = pulse.next(0);
         while (sample.isPresent()) {
-            EventHistory.Later later = pulse.history().after(told);
+            EventHistory.Later later = history.after(told);
             content.put("rates", sample.get().rates());
             content.put("group", sample.get().facts());
             content.put("events", later.events());
@@ -106,7 +114,7 @@ final class PulseHandlers {
             out.write("data: ".getBytes(StandardCharsets.US_ASCII));
             out.write(Json.write(content));
             out.write("\n\n".getBytes(StandardCharsets.US_ASCII));
-            response.flushBuffer();
+            out.flush();
             content.clear();
             sample = pulse.next(sample.get().number());
         }

@@ -15,6 +15,7 @@ import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.Message;
 import org.consort.Registration;
+import org.consort.commands.GroupJson;
 
 /**
  * The messages delivered last, for display. It listens only for a while after a request, and in a busy group only until it has a full page, so that

@@ -9,8 +9,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import org.apache.felix.http.jetty.ConnectorFactory;
 import org.consort.Group;
-import org.consort.feature.FeatureReader;
-import org.consort.scheduler.Scheduler;
+import org.consort.commands.NodeServices;
 import org.consort.spi.TokenFile;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
@@ -56,6 +55,7 @@ public final class Server {
     @Activate
     public Server(
             BundleContext bundles,
+            @Reference NodeServices node,
             @Reference ConfigurationAdmin configurations,
             @Reference(target = "(service.pid=org.apache.felix.http)") ManagedService felix,
             Map<String, Object> configuration) {
@@ -70,7 +70,7 @@ public final class Server {
                         LoggerFactory.getLogger(Server.class)::error),
                 audit,
                 connections::admitted);
-        this.servlet = new ApiServlet(settings.bounds(), audit);
+        this.servlet = new ApiServlet(node, settings.bounds(), audit);
         this.bundles = bundles;
     }
 
@@ -83,28 +83,6 @@ public final class Server {
     /** Removes a group. */
     public void removeGroup(Group group) {
         servlet.remove(group);
-    }
-
-    /** Adds the job scheduler of a group. */
-    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    public void addScheduler(Scheduler scheduler, Map<String, Object> properties) {
-        servlet.schedulers().add(String.valueOf(properties.get("consort.group")), scheduler);
-    }
-
-    /** Removes a scheduler. */
-    public void removeScheduler(Scheduler scheduler) {
-        servlet.schedulers().remove(scheduler);
-    }
-
-    /** Adds the service that reads uploaded features. */
-    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    public void addFeatureReader(FeatureReader reader) {
-        servlet.featureReaders().add(reader);
-    }
-
-    /** Removes it. */
-    public void removeFeatureReader(FeatureReader reader) {
-        servlet.featureReaders().remove(reader);
     }
 
     /**

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.consort.commands.Problem;
 import org.consort.spi.Role;
 import org.consort.spi.TokenFile;
 import org.junit.jupiter.api.Test;

@@ -19,6 +19,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consort.Outcome;
+import org.consort.commands.ApiResponse;
+import org.consort.commands.NodeServices;
+import org.consort.commands.Problem;
+import org.consort.commands.Routes;
 import org.consort.database.Database;
 import org.consort.database.Key;
 import org.consort.database.LockHandle;
@@ -26,7 +30,6 @@ import org.consort.database.LockRequest;
 import org.consort.junit.ConsortExtension;
 import org.consort.spi.Role;
 import org.consort.spi.Utf8;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -120,7 +123,7 @@ class AccessMatrixTest {
     private static final List<String> TABLES =
             Stream.concat(Stream.of("t", "objects.leaders"), SECRET.stream()).toList();
     private static final HttpSettings.Bounds BOUNDS = HttpSettings.of(Map.of()).bounds();
-    private static final GroupTracker GROUPS = new GroupTracker();
+    private static final NodeServices NODE = new NodeServices();
 
     private record Rule(String weakest, String method, String target, String body) {
 
@@ -151,12 +154,7 @@ class AccessMatrixTest {
     static void create_tables() {
         TABLES.forEach(table -> database().create(table).join());
         database().put("etcd.auth", Key.of("with-etcd-users"), new byte[0]).join();
-        GROUPS.add(CONSORT.group("a"));
-    }
-
-    @AfterAll
-    static void close() {
-        GROUPS.pulses().close();
+        NODE.addGroup(CONSORT.group("a"));
     }
 
     @Test
@@ -233,14 +231,12 @@ class AccessMatrixTest {
                     case "getHeader" -> arguments[0].equals("X-Forwarded-For") ? "127.0.0.1" : null;
                     default -> throw new AssertionError(method);
                 });
-        var server = new ApiRequest.ServerContext(
-                GROUPS, new SchedulerTracker(), List.of(), BOUNDS, new AuditLog(), new Exchanges());
-        Routes.Found found = new Routes(new EventStreams(BOUNDS)).find(rule.method(), target.getPath());
+        ApiServlet server = new ApiServlet(NODE, BOUNDS, new AuditLog());
+        Routes.Found found = server.routes().find(rule.method(), target.getPath());
         try {
             return found.route()
                     .handler()
-                    .response(new ApiRequest(
-                            (HttpServletRequest) request, found, Utf8.encode(fill.apply(rule.body())), server));
+                    .response(server.check((HttpServletRequest) request, found, Utf8.encode(fill.apply(rule.body()))));
         } catch (RuntimeException e) {
             return Problem.of(e).response();
         }

@@ -11,6 +11,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.lang.reflect.Proxy;
 import java.util.Map;
+import org.consort.commands.ApiResponse;
 import org.junit.jupiter.api.Test;
 
 /** What clients get while others use up the memory for bodies. */

@@ -11,6 +11,7 @@ import org.consort.Group;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.commands.EventHistory;
 import org.consort.testkit.abstraction.StubGroup;
 import org.junit.jupiter.api.Test;
 

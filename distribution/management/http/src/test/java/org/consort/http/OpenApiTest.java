@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.consort.commands.NodeServices;
+import org.consort.commands.Route;
 import org.junit.jupiter.api.Test;
 
 /** The servlet has exactly the operations of {@code docs/openapi.yaml}. The container tests check that its responses match the contract. */
@@ -21,7 +23,8 @@ class OpenApiTest {
     private static final HttpSettings.Bounds BOUNDS = HttpSettings.of(Map.of()).bounds();
 
     private final JsonNode contract = read();
-    private final List<Route> routes = new Routes(new EventStreams(BOUNDS)).all();
+    private final List<Route> routes =
+            new ApiServlet(new NodeServices(), BOUNDS, new AuditLog()).routes().all();
 
     private static JsonNode read() {
         try {

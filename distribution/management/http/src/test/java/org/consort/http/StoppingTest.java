@@ -4,11 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import jakarta.servlet.http.HttpServletRequest;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.consort.commands.ApiRequest;
+import org.consort.commands.NodeServices;
+import org.consort.commands.Problem;
+import org.consort.commands.Refusals;
+import org.consort.commands.Routes;
 import org.consort.junit.ConsortExtension;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -18,13 +22,8 @@ class StoppingTest {
     @RegisterExtension
     static final ConsortExtension CONSORT = ConsortExtension.withMembers(1);
 
-    private final GroupTracker groups = new GroupTracker();
+    private final NodeServices node = new NodeServices();
     private final Exchanges exchanges = new Exchanges();
-
-    @AfterEach
-    void close() {
-        groups.pulses().close();
-    }
 
     @Test
     void a_server_that_stops_reports_an_unknown_outcome_first() {
@@ -44,23 +43,23 @@ class StoppingTest {
     @Test
     void the_outcome_stays_unknown_when_the_node_loses_the_group() {
         ApiRequest request = request();
-        groups.remove(request.group());
+        node.removeGroup(request.group());
 
         assertEquals(Problem.UNKNOWN, Refusals.late(request).response().status());
     }
 
     private ApiRequest request() {
-        groups.add(CONSORT.group("a"));
-        HttpSettings.Bounds bounds = HttpSettings.of(Map.of()).bounds();
+        node.addGroup(CONSORT.group("a"));
+
         Object request = Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {HttpServletRequest.class},
                 (self, method, arguments) -> null);
         return new ApiRequest(
-                (HttpServletRequest) request,
-                new Routes(new EventStreams(bounds)).find("POST", "/v1/groups/test/messages"),
+                new HttpCaller((HttpServletRequest) request, Duration.ofSeconds(30), new AuditLog(), exchanges),
+                new Routes(List.of()).find("POST", "/v1/groups/test/messages"),
+                null,
                 new byte[0],
-                new ApiRequest.ServerContext(
-                        groups, new SchedulerTracker(), List.of(), bounds, new AuditLog(), exchanges));
+                node);
     }
 }

@@ -1,0 +1,201 @@
+package org.consort.commands;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.consort.Outcome;
+import org.consort.Registration;
+import org.consort.equilibrium.AgreementError;
+import org.consort.equilibrium.AgreementInfo;
+import org.consort.equilibrium.AgreementKind;
+import org.consort.equilibrium.Average;
+import org.consort.equilibrium.CustomKind;
+import org.consort.equilibrium.Equilibrium;
+import org.consort.equilibrium.MaxMap;
+import org.consort.equilibrium.Midpoint;
+import org.consort.spi.NameSuggestions;
+
+/** Equilibrium agreement: what members agree on without a log entry for each proposal. This node proposes on behalf of all its clients. */
+final class AgreementHandlers {
+
+    private static final String AGREEMENTS = "/v1/groups/{group}/agreements";
+    private static final String AGREEMENT = AGREEMENTS + "/{agreement}";
+    private static final List<String> KINDS = List.of("join", "midpoint", "average", "own");
+    private static final double EPSILON = 0.001;
+
+    private AgreementHandlers() {}
+
+    static List<Route> routes() {
+        return List.of(
+                Route.get(AGREEMENTS, AgreementHandlers::list),
+                Route.get(AGREEMENT, request -> ApiResponse.of(facts(named(request)))),
+                Route.of("PUT", AGREEMENT, AgreementHandlers::open).fields("kind", "epsilon", "function"),
+                Route.of("DELETE", AGREEMENT, AgreementHandlers::drop),
+                Route.of("POST", AGREEMENT + "/propose", AgreementHandlers::propose)
+                        .fields("value"),
+                Route.of(
+                                "POST",
+                                AGREEMENT + "/freeze",
+                                request -> freeze(request, named(request).kind()))
+                        .fields("waitMillis"));
+    }
+
+    private static ApiResponse list(ApiRequest request) {
+        return ApiResponse.of(Map.of(
+                "agreements",
+                request.model(Equilibrium.class).agreements().values().stream()
+                        .map(AgreementHandlers::facts)
+                        .toList()));
+    }
+
+    private static AgreementInfo named(ApiRequest request) {
+        String name = request.variable("agreement");
+        Map<String, AgreementInfo> all = request.model(Equilibrium.class).agreements();
+        AgreementInfo info = all.get(name);
+        if (info != null) {
+            return info;
+        }
+        if (all.isEmpty()) {
+            throw Refusals.refused(
+                    AgreementError.NO_SUCH_AGREEMENT.name(),
+                    "no agreement '" + name + "'; none is open yet. A PUT request to this path opens one");
+        }
+        String nearest = NameSuggestions.to(name, all.keySet()).get(0);
+        throw Refusals.refused(
+                        AgreementError.NO_SUCH_AGREEMENT.name(),
+                        "no agreement '" + name + "'; closest match: '" + nearest + "'")
+                .with("nearest", nearest);
+    }
+
+    private static Map<String, Object> facts(AgreementInfo info) {
+        Map<String, Object> facts = new LinkedHashMap<>();
+        facts.put("name", info.name());
+        facts.putAll(kindFacts(info.kind()));
+        info.status().ifPresent(standing -> {
+            facts.put("value", standing.value());
+            facts.put("spread", standing.spread());
+            facts.put("contributors", standing.contributors());
+            facts.put("version", Long.toHexString(standing.version()));
+        });
+        facts.put("settled", info.status().filter(now -> now.isSettled()).isPresent());
+        info.status().flatMap(now -> now.settled()).ifPresent(at -> facts.put("settledAt", GroupJson.receipt(at)));
+        info.frozen()
+                .ifPresent(frozen -> facts.put(
+                        "frozen", Map.of("value", frozen.value(), "receipt", GroupJson.receipt(frozen.receipt()))));
+        facts.put("detail", info.detail());
+        return facts;
+    }
+
+    private static Map<String, Object> kindFacts(AgreementKind<?> kind) {
+        Map<String, Object> facts = new LinkedHashMap<>();
+        if (kind instanceof CustomKind own) {
+            facts.put("kind", "own");
+            facts.put("function", own.function());
+        } else {
+            facts.put("kind", kind instanceof MaxMap ? "join" : kind instanceof Average ? "average" : "midpoint");
+        }
+        facts.put("epsilon", kind.epsilon());
+        return facts;
+    }
+
+    private static ApiResponse open(ApiRequest request) throws InterruptedException {
+        AgreementKind<?> kind = kind(request, request.fields());
+        Equilibrium equilibrium = request.model(Equilibrium.class);
+        return ApiResponse.acked(
+                Outcomes.done(request, () -> equilibrium.open(request.variable("agreement"), kind))
+                        .receipt(),
+                Map.of());
+    }
+
+    private static AgreementKind<?> kind(ApiRequest request, JsonFields fields) {
+        String name = fields.text("kind");
+        if (fields.has("function") != name.equals("own")) {
+            throw fields.wrong("function", "names the function of kind 'own' and is not allowed with other kinds");
+        }
+        if (fields.has("epsilon") && name.equals("join")) {
+            throw fields.wrong(
+                    "epsilon", "applies only to numeric kinds: with kind 'join', all members reach the same value");
+        }
+        double epsilon = fields.has("epsilon") ? fields.decimal("epsilon") : EPSILON;
+        return request.ask(() -> switch (name) {
+            case "join" -> new MaxMap();
+            case "midpoint" -> new Midpoint(epsilon);
+            case "average" -> new Average(epsilon);
+            case "own" -> new CustomKind(fields.text("function"), epsilon);
+            default ->
+                throw fields.wrong(
+                        "kind",
+                        "has the unknown value '" + name + "'; closest match: '"
+                                + NameSuggestions.to(name, KINDS).get(0) + "'");
+        });
+    }
+
+    private static ApiResponse drop(ApiRequest request) throws InterruptedException {
+        String name = named(request).name();
+        Equilibrium equilibrium = request.model(Equilibrium.class);
+        return ApiResponse.acked(
+                Outcomes.done(request, () -> equilibrium.drop(name)).receipt(), Map.of());
+    }
+
+    /** A proposal is not in the log, so the response is the current state of the agreement at this node. */
+    private static ApiResponse propose(ApiRequest request) {
+        AgreementInfo info = named(request);
+        JsonFields fields = request.fields();
+        Equilibrium equilibrium = request.model(Equilibrium.class);
+        Outcomes.now(request, () -> {
+            if (info.kind() instanceof MaxMap join) {
+                equilibrium.propose(info.name(), join, fields.numbers("value"));
+            } else {
+                equilibrium.propose(info.name(), ofNumbers(info.kind()), fields.decimal("value"));
+            }
+            return info;
+        });
+        return ApiResponse.of(facts(named(request)));
+    }
+
+    /** All kinds but {@code join} agree on numbers. */
+    @SuppressWarnings("unchecked")
+    private static AgreementKind<Double> ofNumbers(AgreementKind<?> kind) {
+        return (AgreementKind<Double>) kind;
+    }
+
+    /** Waits for members to settle, since an HTTP client can't be called back. Tries again if another proposal came first. */
+    private static <T> ApiResponse freeze(ApiRequest request, AgreementKind<T> kind) {
+        Duration timeout = request.within(request.fields().millis("waitMillis"));
+        Freezing<T> freezing = new Freezing<>(
+                request.model(Equilibrium.class),
+                request.variable("agreement"),
+                kind,
+                System.nanoTime() + timeout.toNanos());
+        return ApiResponse.later(request.inTime(freezing.result()).thenApply(AgreementHandlers::frozen), () -> {});
+    }
+
+    private static <T> ApiResponse frozen(Outcome<T> reply) {
+        Outcome.Done<T> done = Outcomes.done(reply);
+        return ApiResponse.acked(done.receipt(), Map.of("value", done.value()));
+    }
+
+    /** Freezes an agreement when its members have settled, or refuses at the deadline. */
+    private record Freezing<T>(Equilibrium equilibrium, String name, AgreementKind<T> kind, long deadlineNanos) {
+
+        CompletableFuture<Outcome<T>> result() {
+            return Outcome.of(equilibrium.freeze(name, kind)).thenCompose(reply -> {
+                long left = deadlineNanos - System.nanoTime();
+                return left > 0 && reply.isRejected(AgreementError.NOT_SETTLED)
+                        ? settled(left).thenCompose(settled -> result())
+                        : CompletableFuture.completedFuture(reply);
+            });
+        }
+
+        private CompletableFuture<Boolean> settled(long nanos) {
+            CompletableFuture<Boolean> settled = new CompletableFuture<>();
+            Registration registration =
+                    equilibrium.onSettled(name, kind, kind.epsilon(), standing -> settled.complete(true));
+            return settled.completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS)
+                    .whenComplete((value, failure) -> registration.close());
+        }
+    }
+}

@@ -1,0 +1,221 @@
+package org.consort.commands;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.consort.Group;
+import org.consort.ProtocolStack;
+import org.consort.StackChangeResult;
+import org.consort.VersionLevel;
+import org.consort.VoterId;
+import org.consort.feature.FeatureReader;
+import org.consort.spi.Role;
+import org.jspecify.annotations.Nullable;
+
+/** A request, as the handlers of routes see it. Its body has arrived, unless the route is an upload. Used by one thread at a time. */
+public final class ApiRequest {
+
+    private final Caller caller;
+    private final Route route;
+    private final Map<String, String> variables;
+    private final byte[] body;
+    private final NodeServices node;
+    private final long deadlineNanos;
+    private final Query query;
+
+    /** Kept, because the node may lose the group during the request. Looking it up again would then report that nothing was executed. */
+    private @Nullable Group group;
+
+    /** Checks the request. Throws a {@link Problem} if the caller may not use the route. */
+    public ApiRequest(Caller caller, Routes.Found found, @Nullable String query, byte[] body, NodeServices node) {
+        this.caller = caller;
+        this.route = found.route();
+        this.variables = found.variables();
+        this.body = body;
+        this.node = node;
+        this.deadlineNanos = System.nanoTime() + caller.timeout().toNanos();
+        this.query = new Query(query, route.query());
+        wantRole(route.role());
+    }
+
+    /** The services of this node. */
+    public NodeServices node() {
+        return node;
+    }
+
+    /** Who has sent the request. */
+    public Caller caller() {
+        return caller;
+    }
+
+    FeatureReader featureReader() {
+        return node.featureReader()
+                .orElseThrow(() -> new Problem(
+                                Problem.UNAVAILABLE,
+                                "no-deployer",
+                                "this node can't read features, because its deployer is not running; 'consort status' shows why")
+                        .later());
+    }
+
+    /** The group that the path names. */
+    public Group group() {
+        if (group == null) {
+            group = node.group(variable("group"));
+        }
+        return group;
+    }
+
+    /** The value of a part in braces of the route's path. */
+    String variable(String name) {
+        String value = variables.get(name);
+        if (value == null) {
+            throw new IllegalStateException("route " + route.path() + " has no {" + name + "}");
+        }
+        return value;
+    }
+
+    /** The query parameters. */
+    public Query query() {
+        return query;
+    }
+
+    /** Refuses a request without a valid token, on the loopback too, since this needs more rights than everybody there has. */
+    void wantToken(String why) {
+        if (caller.isAuthenticated()) {
+            wantRole(Role.OPERATE);
+        } else {
+            throw Refusals.unauthenticated(
+                    why
+                            + ", so this request requires one of the container's tokens, by default in data/http-tokens in its home: ");
+        }
+    }
+
+    /** Refuses a client whose token has too few rights. On the loopback, clients without a token have nearly all: see {@link #wantToken}. */
+    private void wantRole(Role role) {
+        if (caller.isAuthenticated() && !caller.hasRole(role)) {
+            throw Refusals.missingRole(role);
+        }
+    }
+
+    /** Changes the group's stack, if the client may. */
+    CompletableFuture<StackChangeResult> changeStack(ProtocolStack stack) {
+        wantRole(Role.OPERATE);
+        if (!stack.security().isEmpty()) {
+            wantToken("changing the security level can expose the group or lock members out");
+        }
+        if (!stack.transport().isEmpty() && !group().stack().security().startsWith("encrypted")) {
+            wantToken("the group is not encrypted, and changing the transport can remove the protection of TLS");
+        }
+        if (isDurable(group().stack()) && !isDurable(stack)) {
+            wantToken("a stack in memory deletes the group's log");
+        }
+        return group().changeStack(stack);
+    }
+
+    /** Changes the group's voters, if the client may. */
+    CompletableFuture<List<VoterId>> changeVoters(List<String> remove, List<String> add) {
+        wantToken("the voters decide on how many disks a write is stored");
+        return group().changeVoters(Set.copyOf(remove), Set.copyOf(add));
+    }
+
+    /** Raises the group's version levels, if the client may. */
+    CompletableFuture<List<VersionLevel>> raiseVersionLevels() {
+        wantToken("a version level can't be lowered again");
+        return group().raiseVersionLevels();
+    }
+
+    private static boolean isDurable(ProtocolStack stack) {
+        return "durable"
+                .equalsIgnoreCase(stack.settings().getOrDefault("storage", "").strip());
+    }
+
+    /** A model of the group. */
+    <T> T model(Class<T> type) {
+        try {
+            return group().get(type);
+        } catch (IllegalArgumentException e) {
+            throw new Problem(Problem.NOT_FOUND, "no-such-model", String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** The body: a JSON object with the route's fields. A missing body counts as an empty object. */
+    JsonFields fields() {
+        return new JsonFields("", body.length == 0 ? Map.of() : Json.readObject(body), route.fields());
+    }
+
+    /** The bytes of the body. */
+    byte[] bytes() {
+        return body;
+    }
+
+    /** Waits for a result as long as the request may take. Returns empty if there is none by then. */
+    public <T> Optional<T> await(CompletableFuture<T> future) throws InterruptedException {
+        return await(future, timeout());
+    }
+
+    /** Waits for a result, at most for this time. */
+    public <T> Optional<T> await(CompletableFuture<T> future, Duration longest) throws InterruptedException {
+        try {
+            return Optional.of(caller.within(future, longest).get());
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof TimeoutException) {
+                return Optional.empty();
+            }
+            throw new IllegalStateException("a group request failed unexpectedly: " + e.getCause(), e);
+        }
+    }
+
+    /** The same result, or {@link Refusals#late} if it does not come as long as the request may take. No thread waits for it. */
+    public <T> CompletableFuture<T> inTime(CompletableFuture<T> future) {
+        return caller.within(future, timeout()).exceptionally(failure -> {
+            throw failure instanceof TimeoutException ? Refusals.late(this) : Problem.of(failure);
+        });
+    }
+
+    /**
+     * Calls a model, which throws if the arguments are invalid.
+     *
+     * @throws Problem if the model refuses the arguments
+     */
+    <T> T ask(Supplier<T> question) {
+        try {
+            return question.get();
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw Problem.bad("wrong-value", String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Whether a read may return this node's state without first checking that it is up to date. */
+    boolean isLocal() {
+        return choice("read", List.of("linearizable", "local")).equals("local");
+    }
+
+    /** How long the request may still wait. */
+    public Duration timeout() {
+        return Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
+    }
+
+    /**
+     * How long to wait for something that may not happen: the time that the client has asked for, but less than the
+     * request may take, so that the client gets a response.
+     */
+    Duration within(Optional<Duration> asked) {
+        Duration longest = timeout().dividedBy(4).multipliedBy(3);
+        return asked.filter(time -> time.compareTo(longest) < 0).orElse(longest);
+    }
+
+    /** The value of a parameter that must be one of these words; the first is the default. */
+    String choice(String parameter, List<String> words) {
+        String word = query.text(parameter).orElse(words.get(0));
+        if (!words.contains(word)) {
+            throw Query.wrong(parameter, "is '" + word + "', but must be " + String.join(" or ", words));
+        }
+        return word;
+    }
+}

@@ -1,0 +1,47 @@
+package org.consort.commands;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Receipt;
+
+/**
+ * The response to a request.
+ *
+ * @param status of HTTP
+ * @param type of the content
+ * @param content maps, lists, strings, numbers and booleans, written as JSON
+ * @param headers in addition to those of every response
+ */
+public record ApiResponse(int status, String type, Object content, Map<String, String> headers) {
+
+    private static final int OK = 200;
+
+    /** A successful response. */
+    public static ApiResponse of(Object content) {
+        return new ApiResponse(OK, "application/json", content, Map.of());
+    }
+
+    /** The request was carried out by the log entry of this receipt. */
+    static ApiResponse acked(Receipt receipt, Map<String, ?> more) {
+        Map<String, Object> facts = new LinkedHashMap<>();
+        facts.put("outcome", "acked");
+        facts.put("receipt", GroupJson.receipt(receipt));
+        facts.putAll(more);
+        return of(facts);
+    }
+
+    /**
+     * The response will be known later.
+     *
+     * @param giveUp see {@link PendingBody}
+     */
+    static ApiResponse later(CompletableFuture<ApiResponse> response, Runnable giveUp) {
+        return of(new PendingBody(response, giveUp));
+    }
+
+    /** A response that is written while it is produced. */
+    public static ApiResponse stream(String type, StreamedBody body) {
+        return new ApiResponse(OK, type, body, Map.of());
+    }
+}

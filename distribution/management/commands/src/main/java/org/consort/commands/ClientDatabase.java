@@ -1,0 +1,189 @@
+package org.consort.commands;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.consort.Outcome;
+import org.consort.Receipt;
+import org.consort.database.CommitResult;
+import org.consort.database.Database;
+import org.consort.database.DatabaseError;
+import org.consort.database.DatabaseSnapshot;
+import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.LockHandle;
+import org.consort.database.LockInfo;
+import org.consort.database.LockRequest;
+import org.consort.database.Row;
+import org.consort.database.TableInfo;
+import org.consort.database.Transaction;
+import org.consort.database.TransactionStep;
+import org.consort.spi.Role;
+
+/**
+ * The database as one client may use it. Each method checks every table and lock that its request names, and throws a {@link Problem} if the client
+ * may not use one of them. Handlers have no other way to the database.
+ */
+final class ClientDatabase {
+
+    private final ApiRequest request;
+    private final Database database;
+
+    /** Reads one revision of a table. */
+    interface TableReader {
+
+        long revision();
+
+        Optional<Row> get(Key key);
+
+        List<Row> scan(KeyRange range, int limit);
+    }
+
+    ClientDatabase(ApiRequest request) {
+        this.request = request;
+        this.database = request.model(Database.class);
+    }
+
+    Collection<TableInfo> tables() {
+        return database.tables().values();
+    }
+
+    CompletableFuture<Long> create(String table, long quotaBytes) {
+        return database.create(writable(table), quotaBytes);
+    }
+
+    CompletableFuture<Long> put(String table, Key key, byte[] value) {
+        return database.put(writable(table), key, value);
+    }
+
+    CompletableFuture<Long> putIfRevision(String table, Key key, long revision, byte[] value) {
+        return database.putIfRevision(writable(table), key, revision, value);
+    }
+
+    CompletableFuture<Long> delete(String table, Key key) {
+        return database.delete(writable(table), key);
+    }
+
+    /** Reads this node's state for a local read. A linearizable read sees every write that was acknowledged before. */
+    <T> T read(String table, Function<TableReader, T> reader) throws InterruptedException {
+        try (DatabaseSnapshot snapshot = request.isLocal()
+                ? Outcomes.now(request, database::snapshot)
+                : Outcomes.done(request, database::linearizableSnapshot).value()) {
+            // Only now, so that the protection is at least as new as the rows.
+            whySecret(table).ifPresent(request::wantToken);
+            return Outcomes.now(request, () -> reader.apply(new SnapshotReader(snapshot, table)));
+        }
+    }
+
+    Outcome.Done<CommitResult> commit(Transaction transaction) throws InterruptedException {
+        checkSteps(transaction.steps());
+        if (transaction.lock().isPresent()) {
+            checkLock(transaction.lock().get());
+        }
+        return Outcomes.done(request, () -> database.submit(transaction));
+    }
+
+    /** Without those that would reveal the keys of secret tables. */
+    List<LockInfo> locks() throws InterruptedException {
+        return Outcomes.done(request, database::locks).value().stream()
+                .filter(lock -> request.caller().hasRole(Role.OPERATE)
+                        || lock.scopes().stream()
+                                .allMatch(scope -> whySecret(scope.table()).isEmpty()))
+                .toList();
+    }
+
+    /** @param unwanted completes if the client will never get the lock, which is then withdrawn or released */
+    CompletableFuture<Outcome<LockHandle>> lock(LockRequest locks, CompletableFuture<?> unwanted)
+            throws InterruptedException {
+        locks.scopes().forEach(scope -> writable(scope.table()));
+        if (locks.heldLock().isPresent()) {
+            checkLock(locks.heldLock().get());
+        }
+        CompletableFuture<Outcome<LockHandle>> locked = Outcome.of(request.ask(() -> database.lock(locks)));
+        var unused = unwanted.thenRun(() -> {
+            if (!locked.cancel(false)
+                    && !locked.isCompletedExceptionally()
+                    && locked.join() instanceof Outcome.Done<LockHandle> granted) {
+                var unusedToo = database.unlock(granted.value());
+            }
+        });
+        return locked;
+    }
+
+    Receipt renew(LockHandle handle, Duration lease) throws InterruptedException {
+        checkLock(handle);
+        return Outcomes.done(request, () -> database.renew(handle, lease)).receipt();
+    }
+
+    Receipt unlock(LockHandle handle) throws InterruptedException {
+        checkLock(handle);
+        return Outcomes.done(request, () -> database.unlock(handle)).receipt();
+    }
+
+    private void checkSteps(List<TransactionStep> steps) {
+        for (TransactionStep step : steps) {
+            if (step instanceof TransactionStep.OnTable onTable) {
+                writable(onTable.table());
+            } else {
+                throw new IllegalStateException(
+                        "there is no access check for " + step.getClass().getSimpleName());
+            }
+        }
+    }
+
+    /** A handle is no secret. It can even be guessed before its lock exists, so an unknown one must not reach the database. */
+    private void checkLock(LockHandle handle) throws InterruptedException {
+        LockInfo lock = Outcomes.done(request, database::locks).value().stream()
+                .filter(info -> info.lock() == handle.lock())
+                .findFirst()
+                .orElseThrow(() -> Refusals.refused(
+                        DatabaseError.STALE_TOKEN.name(),
+                        "lock " + handle.lock() + " is no longer held: request it again"));
+        lock.scopes().forEach(scope -> writable(scope.table()));
+    }
+
+    /** A write to the tables of the distributed objects, or a lock on them, can give a group two leaders, or the same ID twice. */
+    private String writable(String table) {
+        whySecret(table).ifPresent(request::wantToken);
+        if (table.startsWith("objects.")) {
+            request.wantToken("table '" + table + "' belongs to the locks, counters and queues of applications");
+        }
+        return table;
+    }
+
+    /**
+     * The scheduler's rows contain commands that members will run, and their environment variables. The etcd front end has users of its own, whose
+     * permissions this API would bypass.
+     */
+    private Optional<String> whySecret(String table) {
+        if (table.startsWith("scheduler.")) {
+            return Optional.of(ClientScheduler.COMMANDS);
+        }
+        return table.startsWith("etcd.")
+                        || Outcomes.now(request, () -> database.get("etcd.auth", Key.of(table)))
+                                .isPresent()
+                ? Optional.of("table '" + table + "' is protected by the users of the etcd front end")
+                : Optional.empty();
+    }
+
+    private record SnapshotReader(DatabaseSnapshot snapshot, String table) implements TableReader {
+
+        @Override
+        public long revision() {
+            return snapshot.revision();
+        }
+
+        @Override
+        public Optional<Row> get(Key key) {
+            return snapshot.get(table, key);
+        }
+
+        @Override
+        public List<Row> scan(KeyRange range, int limit) {
+            return snapshot.scan(table, range, limit);
+        }
+    }
+}

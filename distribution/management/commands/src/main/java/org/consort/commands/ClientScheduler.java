@@ -1,0 +1,59 @@
+package org.consort.commands;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consort.scheduler.Job;
+import org.consort.scheduler.JobOutput;
+import org.consort.scheduler.JobSpec;
+import org.consort.scheduler.Scheduler;
+
+/** The scheduler as one client may use it. Throws a {@link Problem} if the client may not. Handlers have no other way to the scheduler. */
+final class ClientScheduler implements Scheduler {
+
+    /** Why jobs, and everything that they consist of, require a token. */
+    static final String COMMANDS = "jobs run commands as the container's user";
+
+    private final ApiRequest request;
+    private final Scheduler scheduler;
+
+    ClientScheduler(ApiRequest request) {
+        if (!request.caller().isOwn()) {
+            request.wantToken(COMMANDS + ", and these and their output can contain secrets");
+        }
+        this.request = request;
+        this.scheduler = request.node().scheduler(request.group().name());
+    }
+
+    @Override
+    public CompletableFuture<Job> submit(JobSpec spec) {
+        request.wantToken(COMMANDS);
+        return scheduler.submit(spec);
+    }
+
+    @Override
+    public CompletableFuture<Job> cancel(String id) {
+        request.wantToken(COMMANDS);
+        return scheduler.cancel(id);
+    }
+
+    @Override
+    public CompletableFuture<Job> finished(String id) {
+        return scheduler.finished(id);
+    }
+
+    @Override
+    public CompletableFuture<Optional<Job>> job(String id) {
+        return scheduler.job(id);
+    }
+
+    @Override
+    public CompletableFuture<List<Job>> jobs() {
+        return scheduler.jobs();
+    }
+
+    @Override
+    public CompletableFuture<Optional<JobOutput>> output(String id) {
+        return scheduler.output(id);
+    }
+}

@@ -1,0 +1,157 @@
+package org.consort.commands;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.consort.feature.Deployment;
+import org.consort.feature.FeatureArchive;
+import org.consort.feature.FeatureChange;
+import org.consort.feature.FeatureError;
+import org.consort.spi.feature.DeploymentProgress;
+
+/**
+ * Installs, updates and removes features. A request keeps its thread and its jars until the deployment has ended. So only operators get
+ * that far, and only one for each group.
+ */
+final class DeploymentHandlers {
+
+    private static final Duration LOOK = Duration.ofSeconds(1);
+
+    /** An empty line of progress keeps the client, and any proxy, from timing out. */
+    private static final int LOOKS_PER_HEARTBEAT = 10;
+
+    private static final List<String> FLAG = List.of("false", "true");
+
+    /** The groups for which a request is in progress. */
+    private final Set<String> busy = ConcurrentHashMap.newKeySet();
+
+    /** Builds the change that a request asks for, and reports any downloads. */
+    private interface ChangeSource {
+        FeatureChange change(Consumer<String> progress);
+    }
+
+    List<Route> routes() {
+        return List.of(
+                Route.of("POST", FeatureHandlers.FEATURES, this::upload)
+                        .query("action", "where", "dryRun", "timeoutMillis", "progress")
+                        .load(Route.Load.UPLOAD),
+                Route.of("DELETE", FeatureHandlers.FEATURE, this::remove)
+                        .query("dryRun", "timeoutMillis", "progress")
+                        .load(Route.Load.UPLOAD));
+    }
+
+    private ApiResponse upload(ApiRequest request) throws InterruptedException {
+        ClientDeployer deployer = new ClientDeployer(request);
+        boolean isUpdate =
+                request.choice("action", List.of("install", "update")).equals("update");
+        return respond(request, deployer, progress -> {
+            FeatureArchive archive = deployer.read(progress);
+            return isUpdate ? FeatureChange.update(archive) : FeatureChange.install(archive);
+        });
+    }
+
+    private ApiResponse remove(ApiRequest request) throws InterruptedException {
+        ClientDeployer deployer = new ClientDeployer(request);
+        return respond(request, deployer, progress -> FeatureChange.remove(request.variable("feature")));
+    }
+
+    private ApiResponse respond(ApiRequest request, ClientDeployer deployer, ChangeSource source)
+            throws InterruptedException {
+
+        if (request.choice("progress", FLAG).equals("false")) {
+            return ApiResponse.of(deploy(request, deployer, source, line -> {}));
+        }
+        StreamedBody stream = out -> {
+            Lines lines = new Lines(out);
+            try {
+                lines.write(deploy(request, deployer, source, line -> lines.write(Map.of("progress", line))));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                lines.write(abandoned().response().content());
+            } catch (RuntimeException e) {
+                // The stream has begun with status 200, which is all that the audit log would show.
+                ApiResponse failure = Problem.of(e).response();
+                request.caller().audit("result=FAILED failure-status=" + failure.status());
+                lines.write(failure.content());
+            }
+        };
+        return ApiResponse.stream("application/x-ndjson", stream);
+    }
+
+    private Map<String, Object> deploy(
+            ApiRequest request, ClientDeployer deployer, ChangeSource source, Consumer<String> lines)
+            throws InterruptedException {
+        String group = request.group().name();
+        if (!busy.add(group)) {
+            throw Refusals.refused(
+                    FeatureError.IN_PROGRESS.name(), "another deployment is in progress. Try again when it has ended");
+        }
+        try {
+            FeatureChange change = request.ask(() -> withOptions(source.change(lines), request));
+            request.caller()
+                    .audit("action=" + change.action() + " feature="
+                            + change.archive()
+                                    .map(archive -> archive.definition().id())
+                                    .orElse(change.name()) + " dry-run="
+                            + change.isDryRun());
+            DeploymentProgress progress = deployer.start(change, lines);
+            for (int looks = 1; !progress.follow(LOOK); looks++) {
+                if (request.caller().isAbandoned()) {
+                    throw abandoned();
+                }
+                if (looks % LOOKS_PER_HEARTBEAT == 0) {
+                    lines.accept("");
+                }
+            }
+            Deployment ended = Outcomes.done(request, progress::result).value();
+            request.caller().audit("deployment=" + ended.id() + " result=" + ended.phase());
+            Map<String, Object> facts = FeatureHandlers.facts(ended);
+            facts.put("summary", DeploymentProgress.summary(ended));
+            return facts;
+        } finally {
+            busy.remove(group);
+        }
+    }
+
+    private static FeatureChange withOptions(FeatureChange plain, ApiRequest request) {
+        Optional<Duration> timeout = request.query().number("timeoutMillis").map(Duration::ofMillis);
+        FeatureChange timed = timeout.map(plain::timeout).orElse(plain);
+        FeatureChange change = request.query().text("where").map(timed::where).orElse(timed);
+        return request.choice("dryRun", FLAG).equals("true") ? change.dryRun() : change;
+    }
+
+    private static Problem abandoned() {
+        return Refusals.unknown(
+                "the server is stopping, or the client has disconnected. 'consort feature history' shows the result");
+    }
+
+    /** A response with one JSON object on each line. A deployment continues if its client disconnects, so writing never fails. */
+    private static final class Lines {
+
+        private final OutputStream out;
+        private boolean disconnected;
+
+        Lines(OutputStream out) {
+            this.out = out;
+        }
+
+        void write(Object content) {
+            if (disconnected) {
+                return;
+            }
+            try {
+                out.write(Json.write(content));
+                out.write('\n');
+                out.flush();
+            } catch (IOException e) {
+                disconnected = true;
+            }
+        }
+    }
+}

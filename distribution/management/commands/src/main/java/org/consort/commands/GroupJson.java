@@ -1,0 +1,154 @@
+package org.consort.commands;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.consort.Group;
+import org.consort.Member;
+import org.consort.ProtocolStack;
+import org.consort.Receipt;
+import org.consort.View;
+import org.consort.VoterId;
+
+/** The state of groups as JSON. Numbers that serve as names (lines, incarnations) are strings of hexadecimal digits. */
+public final class GroupJson {
+
+    private GroupJson() {}
+
+    /** The state, stack and view of a group. */
+    public static Map<String, Object> group(Group group) {
+        Map<String, Object> facts = new LinkedHashMap<>();
+        facts.put("name", group.name());
+        facts.put("state", group.state());
+        facts.put("why", group.stateDetail());
+        facts.put("self", group.self().name());
+        facts.put("incarnation", Long.toHexString(group.self().incarnation()));
+        facts.put("epoch", group.epoch());
+        facts.put("stack", stack(group.stack()));
+        viewOf(group).ifPresent(view -> facts.put("view", view(view)));
+        return facts;
+    }
+
+    /** Empty until the node has joined. */
+    public static Optional<View> viewOf(Group group) {
+        return group.status().view();
+    }
+
+    /** A view, with the names of its members. */
+    public static Map<String, Object> view(View view) {
+        Map<String, Object> facts = new LinkedHashMap<>();
+        facts.put("number", view.number());
+        facts.put("index", view.index());
+        facts.put("line", Long.toHexString(view.line()));
+        facts.put("policy", view.policy());
+        facts.put("members", view.members().stream().map(Member::name).toList());
+        return facts;
+    }
+
+    /** A member, with its rank in a view. */
+    public static Map<String, Object> member(Member member, View view) {
+        Map<String, Object> facts = new LinkedHashMap<>();
+        facts.put("name", member.name());
+        facts.put("incarnation", Long.toHexString(member.id().incarnation()));
+        facts.put("ordinal", member.ordinal());
+        facts.put("rank", view.rankOf(member.id()));
+        facts.put("addresses", member.addresses());
+        facts.put("properties", member.properties());
+        return facts;
+    }
+
+    static Map<String, Object> versions(Group.Status status) {
+        return Map.of(
+                "modules",
+                status.versions().stream()
+                        .map(each -> new TreeMap<>(
+                                Map.of("module", each.module(), "level", each.level(), "installed", each.installed())))
+                        .toList());
+    }
+
+    /** The voters, followed by the other members. In memory, every member votes. */
+    static Map<String, Object> voters(Group.Status status) {
+        List<VoterId> members = status.view().stream()
+                .flatMap(view -> view.members().stream())
+                .map(VoterId::of)
+                .toList();
+        List<Map<String, Object>> nodes = new ArrayList<>();
+        Stream.concat(status.voters().stream(), members.stream()).distinct().forEach(node -> {
+            Map<String, Object> facts = new LinkedHashMap<>();
+            facts.put("name", node.name());
+            facts.put("role", status.voters().isEmpty() || status.voters().contains(node) ? "voter" : "learner");
+            if (!status.voters().isEmpty()) {
+                facts.put("disk", Long.toHexString(node.disk()));
+            }
+            if (status.state() != Group.State.ACTIVE) {
+                facts.put("state", "unknown");
+            } else if (members.contains(node)) {
+                facts.put(
+                        "state",
+                        status.leader()
+                                        .filter(leader -> leader.name().equals(node.name()))
+                                        .isPresent()
+                                ? "leader"
+                                : "follower");
+            } else {
+                facts.put("state", "missing");
+            }
+            nodes.add(facts);
+        });
+        return Map.of("nodes", nodes, "failureTolerance", status.failureTolerance());
+    }
+
+    /** A stack, with its settings sorted. */
+    public static Map<String, Object> stack(ProtocolStack stack) {
+        Map<String, Object> facts = new LinkedHashMap<>();
+        facts.put("protocol", stack.protocol());
+        facts.put("transport", stack.transport());
+        facts.put("security", stack.security());
+        facts.put("settings", new TreeMap<>(stack.settings()));
+        return facts;
+    }
+
+    /** A position in the log. */
+    public static Map<String, Object> receipt(Receipt receipt) {
+        Map<String, Object> facts = new LinkedHashMap<>();
+        facts.put("epoch", receipt.epoch());
+        facts.put("index", receipt.index());
+        return facts;
+    }
+
+    /** Parses {@code EPOCH:INDEX}. Returns empty if the text has another format. */
+    public static Optional<Receipt> readReceipt(String text) {
+        int colon = text.indexOf(':');
+        try {
+            return Optional.of(new Receipt(
+                    Long.parseLong(text.substring(0, Math.max(0, colon))), Long.parseLong(text.substring(colon + 1))));
+        } catch (NumberFormatException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Adds bytes: as {@code text} if they are valid UTF-8, else as {@code base64}. */
+    public static void putBytes(Map<String, Object> facts, ByteBuffer bytes) {
+        try {
+            facts.put(
+                    "text",
+                    StandardCharsets.UTF_8
+                            .newDecoder()
+                            .decode(bytes.duplicate())
+                            .toString());
+        } catch (CharacterCodingException e) {
+            // Not valid UTF-8.
+            facts.put(
+                    "base64",
+                    new String(Base64.getEncoder().encode(bytes.duplicate()).array(), StandardCharsets.US_ASCII));
+        }
+    }
+}

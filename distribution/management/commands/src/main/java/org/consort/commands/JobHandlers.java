@@ -1,0 +1,195 @@
+package org.consort.commands;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.consort.ConsortException;
+import org.consort.NotExecutedException;
+import org.consort.Outcome;
+import org.consort.OutcomeUnknownException;
+import org.consort.RejectedException;
+import org.consort.scheduler.Job;
+import org.consort.scheduler.JobOutput;
+import org.consort.scheduler.JobSpec;
+import org.consort.scheduler.Scheduler;
+import org.consort.scheduler.SchedulerError;
+
+/** Jobs of the group's scheduler: commands that run at its members. */
+final class JobHandlers {
+
+    private static final String JOBS = "/v1/groups/{group}/jobs";
+    private static final String JOB = JOBS + "/{job}";
+    private static final long LISTED = 100;
+    private static final long MOST_LISTED = 1000;
+    private static final int LONGEST_CHARACTER = 4;
+
+    private JobHandlers() {}
+
+    static List<Route> routes() {
+        return List.of(
+                Route.get(JOBS, JobHandlers::list).query("finished", "limit"),
+                Route.of("POST", JOBS, JobHandlers::submit).fields(JobOrder.FIELDS),
+                Route.get(JOB, JobHandlers::show).query("waitMillis"),
+                Route.get(JOB + "/output", JobHandlers::output),
+                Route.of("POST", JOB + "/cancel", JobHandlers::cancel));
+    }
+
+    private static ApiResponse list(ApiRequest request) throws InterruptedException {
+        boolean finished = request.choice("finished", List.of("false", "true")).equals("true");
+        long limit = request.query().number("limit").orElse(LISTED);
+        if (limit < 1 || limit > MOST_LISTED) {
+            throw Query.wrong("limit", "must be from 1 to " + MOST_LISTED);
+        }
+        List<Job> jobs = answer(request, new ClientScheduler(request).jobs()).stream()
+                .filter(job -> job.state().isFinal() == finished)
+                .toList();
+        // Of the finished jobs, those that finished last are of interest; of the others, those that run next.
+        long skipped = finished ? Math.max(0, jobs.size() - limit) : 0;
+        Map<String, Object> facts = new LinkedHashMap<>();
+        facts.put("count", jobs.size());
+        facts.put(
+                "jobs",
+                jobs.stream().skip(skipped).limit(limit).map(JobHandlers::facts).toList());
+        return ApiResponse.of(facts);
+    }
+
+    private static ApiResponse submit(ApiRequest request) throws InterruptedException {
+        JsonFields fields = request.fields();
+        return ApiResponse.of(facts(
+                answer(request, new ClientScheduler(request).submit(request.ask(() -> JobOrder.spec(fields))))));
+    }
+
+    private static ApiResponse show(ApiRequest request) throws InterruptedException {
+        Scheduler scheduler = new ClientScheduler(request);
+        String id = id(request);
+        Optional<Duration> wait = request.query().number("waitMillis").map(Duration::ofMillis);
+        if (wait.isEmpty()) {
+            return ApiResponse.of(facts(answer(request, scheduler.job(id)).orElseThrow(() -> none(id))));
+        }
+        CompletableFuture<Job> end = scheduler.finished(id);
+        CompletableFuture<ApiResponse> response = told(end)
+                .thenApply(Optional::of)
+                .completeOnTimeout(Optional.empty(), request.within(wait).toNanos(), TimeUnit.NANOSECONDS)
+                .thenCompose(finished -> {
+                    end.cancel(false);
+                    return finished.isPresent()
+                            ? CompletableFuture.completedFuture(finished.get())
+                            : request.inTime(told(scheduler.job(id).thenApply(job -> job.orElseThrow(() -> none(id)))));
+                })
+                .thenApply(job -> ApiResponse.of(facts(job.get())));
+        return ApiResponse.later(response, () -> end.cancel(false));
+    }
+
+    private static String id(ApiRequest request) {
+        return request.ask(() -> JobSpec.checkId(request.variable("job")));
+    }
+
+    private static Problem none(String id) {
+        return refused(
+                new RejectedException(SchedulerError.NO_SUCH_JOB, "job '" + id + "' does not exist or has expired"));
+    }
+
+    private static ApiResponse output(ApiRequest request) throws InterruptedException {
+        String id = id(request);
+        Scheduler scheduler = new ClientScheduler(request);
+        Optional<JobOutput> output = answer(request, scheduler.output(id));
+        if (output.isEmpty()) {
+            Job job = answer(request, scheduler.job(id)).orElseThrow(() -> none(id));
+            throw new Problem(
+                    Problem.NOT_FOUND,
+                    "no-output",
+                    "the output of job '" + id + "' is not available on this node: the job is " + job.state()
+                            + ". Until a job finishes, only the member that runs it has its output");
+        }
+        Map<String, Object> facts = new LinkedHashMap<>();
+        facts.put("totalBytes", output.get().total());
+        GroupJson.putBytes(facts, wholeCharacters(output.get()));
+        return ApiResponse.of(facts);
+    }
+
+    /** Only the end of the output is kept, which may begin in the middle of a character. */
+    private static ByteBuffer wholeCharacters(JobOutput output) {
+        ByteBuffer tail = output.tail();
+        if (output.total() > tail.remaining()) {
+            for (int i = 1; i < LONGEST_CHARACTER && tail.hasRemaining() && isInside(tail.get(tail.position())); i++) {
+                tail.get();
+            }
+        }
+        return tail;
+    }
+
+    private static boolean isInside(byte ofCharacter) {
+        return (ofCharacter & 0xc0) == 0x80;
+    }
+
+    private static ApiResponse cancel(ApiRequest request) throws InterruptedException {
+        return ApiResponse.of(facts(answer(request, new ClientScheduler(request).cancel(id(request)))));
+    }
+
+    private static Map<String, Object> facts(Job job) {
+        Map<String, Object> facts = new LinkedHashMap<>();
+        facts.put("id", job.id());
+        facts.put("state", job.state());
+        facts.put("why", job.detail());
+        facts.put("command", job.spec().command());
+        facts.put("place", job.index());
+        facts.put("submitted", job.submitted());
+        job.attempt().ifPresent(last -> {
+            facts.put("member", last.member().name());
+            facts.put("attempt", last.number());
+            facts.put("token", last.token());
+            facts.put("started", last.started());
+        });
+        job.ended().ifPresent(ended -> facts.put("ended", ended));
+        job.exitCode().ifPresent(code -> facts.put("exitCode", code));
+        return facts;
+    }
+
+    private static <T> T answer(ApiRequest request, CompletableFuture<T> future) throws InterruptedException {
+        return request.await(told(future))
+                .orElseThrow(() -> Refusals.late(request))
+                .get();
+    }
+
+    /** The result of a future: a function that returns its value or throws its exception. */
+    private static <T> CompletableFuture<Supplier<T>> told(CompletableFuture<T> future) {
+        return future.<Supplier<T>>thenApply(value -> () -> value).exceptionally(failure -> () -> {
+            throw refused(
+                    failure instanceof CompletionException && failure.getCause() != null
+                            ? failure.getCause()
+                            : failure);
+        });
+    }
+
+    private static Problem refused(Throwable failure) {
+        if (failure instanceof Problem || failure instanceof CancellationException) {
+            return Problem.of(failure);
+        }
+        if (!(failure instanceof ConsortException no)) {
+            throw new IllegalStateException("the scheduler failed: " + failure, failure);
+        }
+        if (no instanceof OutcomeUnknownException) {
+            return Refusals.unknown(no.detail());
+        }
+        if (no instanceof NotExecutedException permanent && permanent.reason() == Outcome.Reason.REFUSED) {
+            return Refusals.rejected(permanent.reason(), no.detail());
+        }
+        String reason =
+                no instanceof RejectedException rejected ? rejected.errorCode().name() : "UNAVAILABLE";
+        if (no instanceof NotExecutedException || no.outcome().isRejected(SchedulerError.FULL)) {
+            return new Problem(Problem.UNAVAILABLE, "rejected", "not executed: " + no.detail())
+                    .with("outcome", "rejected")
+                    .with("reason", reason)
+                    .later();
+        }
+        return Refusals.refused(reason, no.detail());
+    }
+}

@@ -1,0 +1,161 @@
+package org.consort.commands;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.consort.spi.service.JsonCall;
+
+/** Reads and writes JSON as maps, lists, strings, numbers and booleans. Thread-safe. */
+public final class Json {
+
+    private static final int DEEPEST = 16;
+    private static final int LONGEST_NUMBER = 64;
+    private static final int LONGEST_NAME = 256;
+
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNestingDepth(DEEPEST)
+                    .maxNumberLength(LONGEST_NUMBER)
+                    .maxNameLength(LONGEST_NAME)
+                    .build())
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
+
+    private Json() {}
+
+    /** Writes a value as UTF-8. Other types are written as strings. */
+    public static byte[] write(Object value) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream(256);
+        try (JsonGenerator generator = FACTORY.createGenerator(out)) {
+            write(value, generator);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot happen with an in-memory stream", e);
+        }
+        return out.toByteArray();
+    }
+
+    private static void write(Object value, JsonGenerator out) throws IOException {
+        if (value instanceof Map<?, ?> map) {
+            out.writeStartObject();
+            for (Map.Entry<?, ?> entry : map.entrySet()) {
+                out.writeFieldName(String.valueOf(entry.getKey()));
+                write(entry.getValue(), out);
+            }
+            out.writeEndObject();
+        } else if (value instanceof Iterable<?> list) {
+            out.writeStartArray();
+            for (Object each : list) {
+                write(each, out);
+            }
+            out.writeEndArray();
+        } else if (value instanceof Boolean flag) {
+            out.writeBoolean(flag);
+        } else if (value instanceof Double || value instanceof Float) {
+            writeFraction(((Number) value).doubleValue(), value.toString(), out);
+        } else if (value instanceof BigDecimal number) {
+            out.writeNumber(number);
+        } else if (value.equals(JsonCall.NULL)) {
+            out.writeNull();
+        } else if (value instanceof Number number) {
+            out.writeNumber(number.longValue());
+        } else {
+            out.writeString(value.toString());
+        }
+    }
+
+    /** JSON has no notation for NaN and infinity, so they are written as strings. */
+    private static void writeFraction(double value, String text, JsonGenerator out) throws IOException {
+        if (Double.isFinite(value)) {
+            out.writeNumber(text);
+        } else {
+            out.writeString(text);
+        }
+    }
+
+    /**
+     * Parses a text that is one JSON object.
+     *
+     * @throws Problem if it is not valid JSON, or not an object
+     */
+    @SuppressWarnings("unchecked") // As object() has made it.
+    static Map<String, Object> readObject(byte[] text) {
+        return (Map<String, Object>) read(text, false);
+    }
+
+    /**
+     * Parses any JSON value, in the form of a {@link JsonCall}: with nulls, and with all digits of numbers.
+     *
+     * @throws Problem if it is not valid JSON
+     */
+    static Object readExactly(byte[] text) {
+        return read(text, true);
+    }
+
+    private static Object read(byte[] text, boolean isExact) {
+        try (JsonParser parser = FACTORY.createParser(text)) {
+            JsonToken first = parser.nextToken();
+            if (first == null || !isExact && first != JsonToken.START_OBJECT) {
+                throw Problem.bad("not-json", "the request body must be a JSON object: {...}");
+            }
+            Object value = value(parser, "", isExact);
+            if (parser.nextToken() != null) {
+                throw Problem.bad("not-json", "the request body has extra content after the JSON object");
+            }
+            return value;
+        } catch (IOException | NumberFormatException e) {
+            // The first line says what is wrong; the rest repeats the text.
+            String why = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+            throw Problem.bad("not-json", "the request body is not valid JSON: " + why);
+        }
+    }
+
+    private static Map<String, Object> object(JsonParser parser, boolean isExact) throws IOException {
+        Map<String, Object> object = new LinkedHashMap<>();
+        while (parser.nextToken() != JsonToken.END_OBJECT) {
+            String name = parser.currentName();
+            parser.nextToken();
+            object.put(name, value(parser, name, isExact));
+        }
+        return object;
+    }
+
+    private static Object value(JsonParser parser, String name, boolean isExact) throws IOException {
+        JsonToken token = parser.currentToken();
+        if (isExact && (token.isNumeric() || token == JsonToken.VALUE_NULL)) {
+            return token.isNumeric() ? parser.getDecimalValue() : JsonCall.NULL;
+        }
+        return switch (token) {
+            case START_OBJECT -> object(parser, isExact);
+            case START_ARRAY -> array(parser, name, isExact);
+            case VALUE_STRING -> parser.getText();
+            case VALUE_TRUE -> true;
+            case VALUE_FALSE -> false;
+            case VALUE_NUMBER_INT -> parser.getLongValue();
+            case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
+            default ->
+                throw Problem.bad(
+                                "wrong-field",
+                                "'" + name + "' must not be " + parser.getText() + ": omit the field instead")
+                        .with("field", name);
+        };
+    }
+
+    private static List<Object> array(JsonParser parser, String name, boolean isExact) throws IOException {
+        List<Object> array = new ArrayList<>();
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+            array.add(value(parser, name, isExact));
+        }
+        return array;
+    }
+}

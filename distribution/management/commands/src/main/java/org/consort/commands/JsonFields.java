@@ -1,0 +1,171 @@
+package org.consort.commands;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.consort.spi.NameSuggestions;
+
+/** Reads the fields of a JSON object with their types. If one is invalid, throws a {@link Problem} that names the field. */
+final class JsonFields {
+
+    private final String where;
+    private final Map<String, Object> values;
+
+    /**
+     * Reads the fields of an object.
+     *
+     * @param where the object is in the body, for messages: empty, or for example {@code steps[2].}
+     * @throws Problem if it has an unknown field; its text suggests the nearest name
+     */
+    JsonFields(String where, Map<String, Object> values, List<String> known) {
+        this.where = where;
+        this.values = values;
+        values.keySet().stream()
+                .filter(name -> !known.contains(name))
+                .findFirst()
+                .ifPresent(name -> {
+                    throw unknown("field", where + name, NameSuggestions.to(name, known));
+                });
+    }
+
+    /** The response to an unknown name. */
+    static Problem unknown(String what, String name, List<String> nearest) {
+        Problem problem = Problem.bad(
+                "unknown-" + what,
+                "unknown " + what + " '" + name + "'; "
+                        + (nearest.isEmpty() ? "none is available" : "closest match: '" + nearest.get(0) + "'"));
+        return nearest.isEmpty() ? problem : problem.with(what, name).with("nearest", nearest.get(0));
+    }
+
+    boolean has(String name) {
+        return values.containsKey(name);
+    }
+
+    String text(String name) {
+        return textIf(name).orElseThrow(() -> wrong(name, "is missing: expected a string"));
+    }
+
+    Optional<String> textIf(String name) {
+        return typed(name, String.class, "a string");
+    }
+
+    long number(String name) {
+        return numberIf(name).orElseThrow(() -> wrong(name, "is missing: expected an integer"));
+    }
+
+    Optional<Long> numberIf(String name) {
+        return typed(name, Long.class, "an integer");
+    }
+
+    /** A number, with or without a fraction. */
+    double decimal(String name) {
+        return typed(name, Number.class, "a number")
+                .orElseThrow(() -> wrong(name, "is missing: expected a number"))
+                .doubleValue();
+    }
+
+    /** Whole numbers by name. */
+    Map<String, Long> numbers(String name) {
+        Map<String, Long> numbers = new TreeMap<>();
+        Map<?, ?> given = typed(name, Map.class, "an object with integer values")
+                .orElseThrow(() -> wrong(name, "is missing: expected an object with integer values"));
+        given.forEach((each, value) -> {
+            if (!(value instanceof Long number)) {
+                throw wrong(name + "." + each, "must be an integer");
+            }
+            numbers.put(String.valueOf(each), number);
+        });
+        return numbers;
+    }
+
+    boolean flag(String name) {
+        return typed(name, Boolean.class, "true or false").orElse(false);
+    }
+
+    /** Bytes, which the client gives as {@code text} or as {@code base64}. */
+    byte[] bytes() {
+        if (has("text") == has("base64")) {
+            throw wrong("text", "or 'base64' is required, but not both");
+        }
+        return textIf("text").map(text -> text.getBytes(StandardCharsets.UTF_8)).orElseGet(() -> decoded("base64"));
+    }
+
+    /** Bytes in base64. */
+    byte[] decoded(String name) {
+        try {
+            return Base64.getDecoder().decode(text(name));
+        } catch (IllegalArgumentException e) {
+            throw wrong(name, "is not valid base64: " + e.getMessage());
+        }
+    }
+
+    /** A duration, in milliseconds. */
+    Optional<Duration> millis(String name) {
+        return numberIf(name).map(Duration::ofMillis);
+    }
+
+    /** A list of strings; empty if the field is missing. */
+    List<String> list(String name) {
+        List<String> texts = new ArrayList<>();
+        for (Object each : typed(name, List.class, "a list of strings").orElse(List.of())) {
+            if (!(each instanceof String text)) {
+                throw wrong(name, "must be a list of strings");
+            }
+            texts.add(text);
+        }
+        return texts;
+    }
+
+    /** Strings by name; empty if the field is missing. */
+    Map<String, String> texts(String name) {
+        Map<String, String> texts = new TreeMap<>();
+        typed(name, Map.class, "an object with string values").ifPresent(map -> {
+            for (Object each : map.entrySet()) {
+                Map.Entry<?, ?> entry = (Map.Entry<?, ?>) each;
+                if (entry.getValue() instanceof Map || entry.getValue() instanceof List) {
+                    throw wrong(name + "." + entry.getKey(), "must be a string");
+                }
+                texts.put(String.valueOf(entry.getKey()), String.valueOf(entry.getValue()));
+            }
+        });
+        return texts;
+    }
+
+    /** A list of objects with these fields; empty if the field is missing. */
+    @SuppressWarnings("unchecked")
+    List<JsonFields> objects(String name, List<String> known) {
+        List<JsonFields> objects = new ArrayList<>();
+        for (Object each : typed(name, List.class, "a list of objects").orElse(List.of())) {
+            if (!(each instanceof Map)) {
+                throw wrong(name + "[" + objects.size() + "]", "must be an object");
+            }
+            objects.add(new JsonFields(where + name + "[" + objects.size() + "].", (Map<String, Object>) each, known));
+        }
+        return objects;
+    }
+
+    /** The response to an invalid field. */
+    Problem wrong(String name, String why) {
+        return Problem.bad("wrong-field", "field '" + where + name + "' " + why).with("field", where + name);
+    }
+
+    Optional<Object> any(String name) {
+        return Optional.ofNullable(values.get(name));
+    }
+
+    private <T> Optional<T> typed(String name, Class<T> type, String wanted) {
+        Object value = values.get(name);
+        if (value == null) {
+            return Optional.empty();
+        }
+        if (!type.isInstance(value)) {
+            throw wrong(name, "must be " + wanted);
+        }
+        return Optional.of(type.cast(value));
+    }
+}

@@ -1,0 +1,53 @@
+package org.consort.commands;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.consort.ConsortException;
+import org.consort.Outcome;
+
+/** Waits for the outcomes of requests, and turns failures into problems. */
+final class Outcomes {
+
+    private Outcomes() {}
+
+    /**
+     * Returns the result of a request, with its receipt.
+     *
+     * @throws Problem if the request was not carried out, or if that is unknown
+     */
+    static <T> Outcome.Done<T> done(ApiRequest apiRequest, Supplier<CompletableFuture<T>> request)
+            throws InterruptedException {
+        try {
+            return done(
+                    apiRequest.await(Outcome.of(apiRequest.ask(request))).orElseThrow(() -> Refusals.late(apiRequest)));
+        } catch (ConsortException e) {
+            return done(e.outcome());
+        }
+    }
+
+    static <T> Outcome.Done<T> done(Outcome<T> reply) {
+        if (reply instanceof Outcome.Done<T> done) {
+            return done;
+        }
+        throw problem((Outcome.Failure<T>) reply);
+    }
+
+    /** The response to a request that has failed. */
+    static Problem problem(Outcome.Failure<?> failure) {
+        if (failure instanceof Outcome.Rejected<?> no) {
+            return Refusals.refused(no.errorCode().name(), no.detail());
+        } else if (failure instanceof Outcome.NotExecuted<?> no) {
+            return Refusals.rejected(no.reason(), no.detail());
+        }
+        return Refusals.unknown(failure.detail());
+    }
+
+    /** Returns a result that a model has at once. Such a method throws its failures. */
+    static <T> T now(ApiRequest request, Supplier<T> question) {
+        try {
+            return request.ask(question);
+        } catch (ConsortException e) {
+            return Outcomes.<T>done(e.outcome()).value();
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package org.consort.commands;
+
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A request has failed: this becomes a problem response (RFC 9457). Its detail says what happened, why, and what to do. */
+public final class Problem extends RuntimeException {
+
+    public static final int BAD_REQUEST = 400;
+    public static final int UNAUTHORIZED = 401;
+    public static final int FORBIDDEN = 403;
+    public static final int NOT_FOUND = 404;
+    public static final int METHOD_NOT_ALLOWED = 405;
+    public static final int REQUEST_TIMEOUT = 408;
+    public static final int CONFLICT = 409;
+    public static final int TOO_LARGE = 413;
+    public static final int MISDIRECTED = 421;
+    public static final int INTERNAL = 500;
+    public static final int UNAVAILABLE = 503;
+    public static final int UNKNOWN = 504;
+
+    private static final long serialVersionUID = 1L;
+    private static final Logger LOG = LoggerFactory.getLogger(Problem.class);
+
+    private final int status;
+    private final transient Map<String, Object> facts = new LinkedHashMap<>();
+    private final transient Map<String, String> headers = new LinkedHashMap<>();
+
+    /** Creates a problem. Programs recognise it by its kind, for example {@code no-such-group}. */
+    public Problem(int status, String kind, String detail) {
+        super(detail, null, false, false);
+        this.status = status;
+        facts.put("type", "urn:consort:problem:" + kind);
+        facts.put("title", title(kind));
+        facts.put("status", status);
+        facts.put("detail", detail);
+    }
+
+    /** The request is invalid. */
+    public static Problem bad(String kind, String detail) {
+        return new Problem(BAD_REQUEST, kind, detail);
+    }
+
+    /** What a client is told about a failure. If that is no problem of the client, the log has more. */
+    public static Problem of(@Nullable Throwable failure) {
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        if (cause instanceof Problem problem) {
+            return problem;
+        }
+        if (cause instanceof CancellationException) {
+            // A request is cancelled when the server stops, or when its client has gone and needs no response.
+            return Refusals.stopping();
+        }
+        LOG.error("a request failed", cause);
+        return new Problem(INTERNAL, "failed", "internal server error; the server's log has the details: " + cause);
+    }
+
+    /** Adds a field to the response. */
+    Problem with(String name, Object value) {
+        facts.put(name, value);
+        return this;
+    }
+
+    /** Adds a header to the response. */
+    public Problem header(String name, String value) {
+        headers.put(name, value);
+        return this;
+    }
+
+    /** Tells the client that it may try again after a second. */
+    public Problem later() {
+        return header("Retry-After", "1");
+    }
+
+    /** The response that describes this problem. */
+    public ApiResponse response() {
+        return new ApiResponse(status, "application/problem+json", facts, headers);
+    }
+
+    private static String title(String kind) {
+        return kind.substring(0, 1).toUpperCase(Locale.ROOT) + kind.substring(1).replace('-', ' ');
+    }
+}

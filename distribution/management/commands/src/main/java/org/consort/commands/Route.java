@@ -1,0 +1,86 @@
+package org.consort.commands;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.consort.spi.Role;
+
+/**
+ * An operation of the HTTP API.
+ *
+ * @param method of HTTP
+ * @param path with variables in braces: {@code /v1/groups/{group}/view}
+ * @param query names of its query parameters
+ * @param fields names that the JSON object in the body may have; without any, the body is not parsed as JSON
+ * @param role that a client with a token needs
+ * @param load on this node
+ * @param handler that answers
+ */
+public record Route(
+        String method, String path, List<String> query, List<String> fields, Role role, Load load, Handler handler) {
+
+    /** For how long a request needs a thread. */
+    public enum Load {
+        /** The handler returns what this node knows, at once. */
+        LOCAL,
+        /** The handler waits for the group. */
+        GROUP,
+        /** The same, but operators need it most when other requests wait for a group that does not answer. There is always room for some. */
+        OPERATOR,
+        /** The handler reads the body itself, after it has checked the client, and limits the number of its requests. */
+        UPLOAD
+    }
+
+    /** Answers requests, on a thread of the server. */
+    public interface Handler {
+        /** Answers, or throws a {@link Problem}. */
+        ApiResponse response(ApiRequest request) throws InterruptedException;
+    }
+
+    /** A route that changes nothing, for all roles. */
+    public static Route get(String path, Handler handler) {
+        return of("GET", path, handler).role(Role.READ);
+    }
+
+    static Route of(String method, String path, Handler handler) {
+        return new Route(method, path, List.of(), List.of(), Role.OPERATE, Load.GROUP, handler);
+    }
+
+    /** Returns this route with these query parameters. */
+    public Route query(String... names) {
+        return new Route(method, path, List.of(names), fields, role, load, handler);
+    }
+
+    /** Returns this route with these fields in its body. */
+    Route fields(String... names) {
+        return new Route(method, path, query, List.of(names), role, load, handler);
+    }
+
+    /** Returns this route for this role. Without one, a route that changes something is for operators. */
+    public Route role(Role other) {
+        return new Route(method, path, query, fields, other, load, handler);
+    }
+
+    /** Returns this route with this load. */
+    public Route load(Load other) {
+        return new Route(method, path, query, fields, role, other, handler);
+    }
+
+    /** The values of the variables in a path; empty if the path does not match. */
+    Optional<Map<String, String>> match(String[] parts) {
+        String[] own = path.split("/");
+        if (own.length != parts.length) {
+            return Optional.empty();
+        }
+        Map<String, String> variables = new LinkedHashMap<>();
+        for (int i = 0; i < own.length; i++) {
+            if (own[i].startsWith("{") && !parts[i].isEmpty()) {
+                variables.put(own[i].substring(1, own[i].length() - 1), parts[i]);
+            } else if (!own[i].equals(parts[i])) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(variables);
+    }
+}

@@ -1,0 +1,78 @@
+package org.consort.commands;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.consort.spi.NameSuggestions;
+import org.consort.spi.Role;
+
+/** All operations of the HTTP API. To add another model, add its handlers here, and its operations to {@code docs/openapi.yaml}. */
+public final class Routes {
+
+    /**
+     * The route of a request.
+     *
+     * @param route that matches
+     * @param variables of its path, with their values
+     */
+    public record Found(Route route, Map<String, String> variables) {}
+
+    private final List<Route> all = new ArrayList<>();
+
+    /** Adds the routes that only the HTTP server has. */
+    public Routes(List<Route> more) {
+        all.addAll(GroupHandlers.routes());
+        all.addAll(ControlHandlers.routes());
+        Stream.of(
+                        MemoryHandlers.routes(),
+                        DatabaseHandlers.routes(),
+                        LockHandlers.routes(),
+                        ServiceHandlers.routes(),
+                        AgreementHandlers.routes())
+                .flatMap(List::stream)
+                .forEach(route -> all.add(route.role(Role.WRITE)));
+        JobHandlers.routes().forEach(route -> all.add(route.role(Role.OPERATE)));
+        all.addAll(FeatureHandlers.routes());
+        all.addAll(new DeploymentHandlers().routes());
+        all.addAll(more);
+    }
+
+    /** All routes. */
+    public List<Route> all() {
+        return List.copyOf(all);
+    }
+
+    /**
+     * Finds the route of a request.
+     *
+     * @throws Problem if there is none; its text suggests the nearest path, or lists the methods of the path
+     */
+    public Found find(String method, String path) {
+        String[] parts = path.split("/", -1);
+        List<String> methods = new ArrayList<>();
+        for (Route route : all) {
+            Map<String, String> variables = route.match(parts).orElse(null);
+            if (variables == null) {
+                continue;
+            }
+            if (route.method().equals(method)
+                    || method.equals("HEAD") && route.method().equals("GET")) {
+                return new Found(route, variables);
+            }
+            methods.add(route.method());
+        }
+        if (methods.isEmpty()) {
+            String nearest = NameSuggestions.to(
+                            path, all.stream().map(Route::path).toList())
+                    .get(0);
+            throw new Problem(
+                            Problem.NOT_FOUND, "no-such-path", "no resource at " + path + "; closest match: " + nearest)
+                    .with("nearest", nearest);
+        }
+        String allowed = String.join(", ", methods);
+        throw new Problem(
+                        Problem.METHOD_NOT_ALLOWED, "no-such-method", path + " supports " + allowed + ", not " + method)
+                .header("Allow", allowed);
+    }
+}

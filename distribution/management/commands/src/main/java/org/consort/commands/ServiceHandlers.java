@@ -1,0 +1,184 @@
+package org.consort.commands;
+
+import static java.util.Objects.requireNonNull;
+
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.UnaryOperator;
+import org.consort.ConsortException;
+import org.consort.service.ServiceInfo;
+import org.consort.service.ServiceInvocationException;
+import org.consort.service.Services;
+import org.consort.spi.service.JsonCall;
+import org.consort.spi.service.ServiceInvoker;
+
+/** Calls of replicated services, with JSON. This node needs neither a replica nor the service's interface. */
+final class ServiceHandlers {
+
+    private static final String SERVICES = "/v1/groups/{group}/services";
+    private static final int SERVICE_EXCEPTION = 422;
+
+    private ServiceHandlers() {}
+
+    static List<Route> routes() {
+        return List.of(
+                Route.get(SERVICES, ServiceHandlers::list).load(Route.Load.LOCAL),
+                Route.get(SERVICES + "/{service}", ServiceHandlers::describe),
+                Route.of("POST", SERVICES + "/{service}/{method}", ServiceHandlers::call)
+                        .query("id"));
+    }
+
+    private static ApiResponse list(ApiRequest request) {
+        return ApiResponse.of(Map.of(
+                "services",
+                request.model(Services.class).list().values().stream()
+                        .map(ServiceHandlers::facts)
+                        .toList()));
+    }
+
+    private static Map<String, Object> facts(ServiceInfo info) {
+        Map<String, Object> facts = new LinkedHashMap<>();
+        facts.put("name", info.name());
+        facts.put("algorithm", info.algorithm());
+        facts.put("interfaces", info.interfaces());
+        facts.put(
+                "replicas",
+                info.replicas().stream()
+                        .filter(replica -> replica.role() == ServiceInfo.Role.READY)
+                        .map(replica -> replica.member().name())
+                        .toList());
+        return facts;
+    }
+
+    private static ServiceInvoker invoker(ApiRequest request) {
+        return (ServiceInvoker) request.model(Services.class);
+    }
+
+    private static ApiResponse call(ApiRequest request) {
+        String id = request.query().text("id").orElseGet(() -> UUID.randomUUID().toString());
+        Object arguments = request.bytes().length == 0 ? List.of() : Json.readExactly(request.bytes());
+        JsonCall call = request.ask(() -> new JsonCall(
+                request.variable("service"),
+                URLDecoder.decode(request.variable("method"), StandardCharsets.UTF_8),
+                arguments,
+                id));
+        CompletableFuture<ApiResponse> response =
+                answer(request, request.ask(() -> invoker(request).invoke(call)), result -> {
+                    Map<String, Object> facts = new LinkedHashMap<>();
+                    facts.put("outcome", "acked");
+                    facts.put("id", id);
+                    facts.put("result", result);
+                    return facts;
+                });
+        return ApiResponse.later(
+                response.exceptionally(failure -> {
+                    throw Problem.of(failure).with("id", id);
+                }),
+                () -> {});
+    }
+
+    private static ApiResponse describe(ApiRequest request) {
+        String service = request.variable("service");
+        String path = "/v1/groups/" + request.group().name() + "/services/" + service;
+        return ApiResponse.later(
+                answer(
+                        request,
+                        request.ask(() -> invoker(request).describe(service)),
+                        methods -> openApi(service, path, (Map<?, ?>) methods)),
+                () -> {});
+    }
+
+    /** No thread waits for the service. */
+    private static CompletableFuture<ApiResponse> answer(
+            ApiRequest request, CompletableFuture<Object> result, UnaryOperator<Object> content) {
+        return request.inTime(result.exceptionally(failure -> {
+                    throw problem(failure);
+                }))
+                .thenApply(value -> ApiResponse.of(content.apply(value)));
+    }
+
+    private static Problem problem(Throwable failure) {
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        if (cause instanceof ServiceInvocationException thrown) {
+            return new Problem(
+                            SERVICE_EXCEPTION,
+                            "service-exception",
+                            "the method was executed, and threw " + thrown.getMessage())
+                    .with("exception", thrown.type());
+        } else if (cause instanceof ConsortException failed) {
+            return Outcomes.problem(failed.outcome());
+        }
+        return cause instanceof IllegalArgumentException
+                ? Problem.bad("wrong-value", String.valueOf(cause.getMessage()))
+                : Problem.of(cause);
+    }
+
+    /** The OpenAPI document of one service, from {@link ServiceInvoker#describe}. */
+    private static Object openApi(String service, String path, Map<?, ?> described) {
+        Map<String, Object> paths = new TreeMap<>();
+        ((Map<?, ?>) requireNonNull(described.get("methods")))
+                .forEach((name, method) ->
+                        paths.put(path + "/" + name, Map.of("post", operation(name, (Map<?, ?>) method))));
+        Map<String, Object> document = new LinkedHashMap<>();
+        document.put("openapi", "3.1.0");
+        document.put("info", Map.of("title", service, "version", "1"));
+        document.put("paths", paths);
+        document.put("security", List.of(Map.of("token", List.of()), Map.of()));
+        document.put(
+                "components",
+                Map.of(
+                        "schemas",
+                        requireNonNull(described.get("schemas")),
+                        "securitySchemes",
+                        Map.of("token", Map.of("type", "http", "scheme", "bearer"))));
+        return document;
+    }
+
+    private static Object operation(Object name, Map<?, ?> method) {
+        Object text = Map.of("type", "string");
+        Object result = Map.of(
+                "type",
+                "object",
+                "properties",
+                Map.of("outcome", text, "id", text, "result", requireNonNull(method.get("result"))));
+        Object id = Map.of(
+                "name",
+                "id",
+                "in",
+                "query",
+                "description",
+                "A call with the same ID is executed only once",
+                "schema",
+                text);
+        return new TreeMap<>(
+                Map.of(
+                        "operationId", name,
+                        "summary", requireNonNull(method.get("signature")),
+                        "parameters", List.of(id),
+                        "requestBody", Map.of("content", json(requireNonNull(method.get("arguments")))),
+                        "responses",
+                                Map.of(
+                                        "200",
+                                                Map.of(
+                                                        "description",
+                                                        "The method has returned",
+                                                        "content",
+                                                        json(result)),
+                                        "default",
+                                                Map.of(
+                                                        "description",
+                                                        "A problem (RFC 9457). With status 422, the method has thrown an exception"))));
+    }
+
+    private static Object json(Object schema) {
+        return Map.of("application/json", Map.of("schema", schema));
+    }
+}

@@ -1,0 +1,56 @@
+package org.consort.http;
+
+import jakarta.servlet.http.HttpServletRequest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.consort.commands.Caller;
+import org.consort.spi.Role;
+
+/** A client whose request has passed the {@link AccessFilter}. */
+record HttpCaller(HttpServletRequest request, Duration timeout, AuditLog log, Exchanges exchanges) implements Caller {
+
+    @Override
+    public boolean isAuthenticated() {
+        return request.getRemoteUser() != null;
+    }
+
+    @Override
+    public boolean hasRole(Role role) {
+        return isAuthenticated() && request.isUserInRole(role.label());
+    }
+
+    @Override
+    public boolean isOwn() {
+        return !isAuthenticated()
+                && request.getHeader("X-Forwarded-For") == null
+                && ClientConnection.of(request).isOwn();
+    }
+
+    /** Browsers name the origin of all requests that may change something. */
+    @Override
+    public boolean isFromPage() {
+        return request.getHeader("Origin") != null;
+    }
+
+    @Override
+    public boolean isAbandoned() {
+        return exchanges.isStopping() || ClientConnection.of(request).isClosed();
+    }
+
+    @Override
+    public void audit(String what) {
+        log.began(request, what);
+    }
+
+    @Override
+    public InputStream input() throws IOException {
+        return request.getInputStream();
+    }
+
+    @Override
+    public <T> CompletableFuture<T> within(CompletableFuture<T> future, Duration time) {
+        return exchanges.within(future, time);
+    }
+}
