@@ -18,6 +18,10 @@
       <artifactId>consort-launcher</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.jline</groupId>
+      <artifactId>jline-reader</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-api</artifactId>
     </dependency>

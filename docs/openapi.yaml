@@ -189,6 +189,10 @@ paths:
             An id that the client chooses to make retries safe. The message is delivered once, and every retry on any member returns the same receipt.
             The group remembers at least the last 131,072 ids.
           schema: { type: string, pattern: "^[A-Za-z0-9._-]{1,64}$" }
+        - name: level
+          in: query
+          description: The delivery level. An id requires atomic.
+          schema: { enum: [atomic, reliable, broadcast], default: atomic }
       requestBody:
         required: true
         content:
@@ -677,6 +681,10 @@ paths:
                         algorithm: { type: string }
                         interfaces: { type: array, items: { type: string } }
                         replicas: { type: array, items: { type: string }, description: "The members whose objects serve" }
+                        inactive: { type: array, items: { type: string }, description: "The other replicas, as MEMBER:ROLE" }
+                        calls: { type: integer }
+                        mismatches: { type: integer }
+                        detail: { type: string, description: "Why this node's object does not serve; may be empty" }
         default: { $ref: "#/components/responses/Problem" }
   /v1/groups/{group}/services/{service}:
     parameters:
@@ -1145,6 +1153,7 @@ paths:
                   protocols: { type: array, items: { type: string } }
                   transports: { type: array, items: { type: string } }
                   security: { type: array, items: { type: string } }
+                  modules: { type: array, items: { $ref: "#/components/schemas/Texts" }, description: "The kind, type, bundle and version of each" }
         default: { $ref: "#/components/responses/Problem" }
   /v1/groups/{group}/statistics:
     parameters:
@@ -1399,6 +1408,8 @@ components:
         command: { type: array, items: { type: string } }
         place: { type: integer, description: "The position in the queue, which distinguishes jobs that reuse an id" }
         submitted: { type: string, format: date-time }
+        attempts: { type: integer, description: "How many attempts are allowed" }
+        after: { type: array, items: { type: string } }
         member: { type: string, description: "The member that runs or last ran the job. Absent until the job starts, as are attempt, token and started" }
         attempt: { type: integer }
         token: { type: integer, description: "The attempt's fencing token, which is greater than those of earlier attempts" }
@@ -1430,6 +1441,7 @@ components:
         incarnation: { $ref: "#/components/schemas/Hex" }
         ordinal: { type: integer, description: "Older members have smaller ordinals" }
         rank: { type: integer, description: "The member's position in the view, starting at 0" }
+        self: { type: boolean, description: "Whether this is the node that answers" }
         addresses: { $ref: "#/components/schemas/Texts" }
         properties: { $ref: "#/components/schemas/Texts" }
     Texts:

@@ -18,6 +18,10 @@
       <artifactId>consort-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-commands</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.osgi</groupId>
       <artifactId>osgi.core</artifactId>
       <scope>provided</scope>

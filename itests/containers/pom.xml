@@ -66,6 +66,11 @@
     <!-- The class path of a container. -->
     <dependency>
       <groupId>org.consort</groupId>
+      <artifactId>consort-commands</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
       <artifactId>consort-launcher</artifactId>
       <scope>test</scope>
     </dependency>

@@ -19,6 +19,16 @@
       <artifactId>consort-api</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-commands</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jline</groupId>
+      <artifactId>jline-reader</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <!-- The doctor greets seeds at the group's security level. -->
     <dependency>
       <groupId>org.consort</groupId>
@@ -134,12 +144,6 @@
       <artifactId>consort-testkit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Reads the contract of the HTTP API. -->
-    <dependency>
-      <groupId>com.networknt</groupId>
-      <artifactId>json-schema-validator</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -156,7 +160,7 @@
         <configuration>
           <archive combine.self="override">
             <manifest>
-              <mainClass>org.consort.launcher.Main</mainClass>
+              <mainClass>org.consort.launcher.Container</mainClass>
               <addDefaultEntries>false</addDefaultEntries>
               <!-- The assembly gives the jars in lib/ these names. -->
               <addClasspath>true</addClasspath>
@@ -166,6 +170,7 @@
             <manifestEntries>
               <!-- Agrona, which Aeron uses, accesses internal classes of the JDK. -->
               <Add-Exports>java.base/jdk.internal.misc</Add-Exports>
+              <Implementation-Version>${project.version}</Implementation-Version>
             </manifestEntries>
           </archive>
         </configuration>

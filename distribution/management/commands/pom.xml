@@ -27,6 +27,11 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <groupId>commons-cli</groupId>
+      <artifactId>commons-cli</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>org.osgi</groupId>
       <artifactId>osgi.core</artifactId>
       <scope>provided</scope>
@@ -66,9 +71,10 @@
         <configuration>
           <!-- The libraries are private, so that features can bring their own versions. -->
           <bnd><![CDATA[
--conditionalpackage: com.fasterxml.jackson.core.*
+-conditionalpackage: com.fasterxml.jackson.core.*, org.apache.commons.cli
 -includeresource: \
-  META-INF/jackson/=@jackson-core-[0-9.]*.jar!/META-INF/*(LICENSE|NOTICE);flatten:=true
+  META-INF/jackson/=@jackson-core-[0-9.]*.jar!/META-INF/*(LICENSE|NOTICE);flatten:=true, \
+  META-INF/commons-cli/=@commons-cli-[0-9.]*.jar!/META-INF/*.txt;flatten:=true
 -dsannotations-options: norequirements
 ]]></bnd>
         </configuration>

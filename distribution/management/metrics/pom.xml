@@ -31,8 +31,8 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-commands</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.felix</groupId>

@@ -8,6 +8,10 @@
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
         <include>org.consort:consort-launcher</include>
+        <!-- For the command line. The container uses the copy in bundles/. -->
+        <include>org.consort:consort-commands</include>
+        <include>org.jline:jline-reader</include>
+        <include>org.jline:jline-terminal</include>
         <include>org.apache.felix:org.apache.felix.framework</include>
         <include>org.slf4j:slf4j-api</include>
         <include>ch.qos.logback:*</include>
@@ -103,7 +107,6 @@
         <include>io.prometheus:*</include>
         <include>com.google.code.findbugs:jsr305</include>
         <include>org.consort:consort-console</include>
-        <include>com.fasterxml.jackson.core:jackson-core</include>
         <include>org.apache.felix:org.apache.felix.http.servlet-api</include>
         <include>commons-fileupload:commons-fileupload</include>
         <include>commons-io:commons-io</include>
@@ -155,6 +158,10 @@
     <fileSet>
       <directory>src/main/etc</directory>
       <outputDirectory>etc</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <directory>src/main/lib</directory>
+      <outputDirectory>lib</outputDirectory>
     </fileSet>
     <fileSet>
       <directory>src/main/deployment</directory>

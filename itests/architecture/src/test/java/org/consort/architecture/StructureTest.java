@@ -133,9 +133,7 @@ class StructureTest {
                         .anyMatch(access -> access.getTarget().getFullName().equals("org.consort.Group.statistics()")))
                 .forEach(type -> readers.add(type.getSimpleName())));
 
-        assertEquals(
-                Set.of("DemoMember", "EventHistory", "GroupPulse", "GroupHandlers", "StatisticsSample", "StatusTables"),
-                readers);
+        assertEquals(Set.of("DemoMember", "EventHistory", "GroupPulse", "GroupHandlers", "StatisticsSample"), readers);
     }
 
     @Test

@@ -34,7 +34,7 @@ class ConsortScriptTest {
     @Test
     void an_unknown_verb_or_option_is_named() throws Exception {
         ConsortScript.run("strat").expect(2).says("unknown command 'strat'").says("closest match: start");
-        ConsortScript.run("group", "membres").expect(2).says("closest match for 'membres': members");
+        ConsortScript.run("group", "membres").expect(2).says("'membres'; closest match: members");
         ConsortScript.run("group", "list", "--jsn").expect(2).says("closest match: --json");
         ConsortScript.run("group", "list", "--at", "127.0.0.1:1").expect(2).says("no answer from http://127.0.0.1:1/");
         ConsortScript.run("stop", "--now").expect(1).says("unknown option '--now'");

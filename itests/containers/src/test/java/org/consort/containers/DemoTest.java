@@ -29,7 +29,7 @@ class DemoTest {
                 "--input",
                 input.toString(),
                 "--form-within",
-                "60",
+                "60s",
                 "--folder",
                 own().toString());
 

@@ -133,7 +133,7 @@ class FeatureCommandsTest {
                 .says("a: failed")
                 .says("b: failed")
                 .says("org.example.missing");
-        consort("feature update src/shop.json --where role=b --timeout 30 --json --home home1")
+        consort("feature update src/shop.json --where role=b --timeout 30s --json --home home1")
                 .expect(1)
                 .says("\"phase\":\"ROLLED_BACK\"")
                 .says("rolled back: b: ");

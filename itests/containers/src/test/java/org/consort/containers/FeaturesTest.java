@@ -114,7 +114,7 @@ class FeaturesTest {
         TestFeature next = next("shop");
         oldest.order(next, BE_UNHEALTHY);
 
-        middle.deploy("update", next, "--timeout 2").result().expect(1).says("the till is empty");
+        middle.deploy("update", next, "--timeout 2s").result().expect(1).says("the till is empty");
 
         assertEquals(List.of(youngest, middle, oldest), group.starts(next));
         group.assertRuns(shop);
@@ -127,7 +127,7 @@ class FeaturesTest {
         TestFeature next = next("shop");
         Path order = middle.order(next, blocking);
 
-        oldest.deploy("update", next, "--timeout 2").result().expect(1).says("rolled back: " + middle + ": ");
+        oldest.deploy("update", next, "--timeout 2s").result().expect(1).says("rolled back: " + middle + ": ");
 
         assertEquals(List.of(youngest, middle), group.starts(next));
         group.assertRunsAt(oldest, shop);

@@ -49,8 +49,8 @@ class ForcedStackTest extends ContainerFixture {
         b.signal("STOP");
         Await.until("it is blocked", () -> state(c).contains("BLOCKED"), c::log);
 
-        c.run("shell", "stack set quorum --wait 3").expect(1).says("no outcome within 3 s");
-        c.run("shell", "stack set quorum --insist").expect(1).says("--insist requires --force");
+        c.run("shell", "stack set quorum --wait 3s").expect(1).says("may still be: timed out");
+        c.run("shell", "stack set quorum --insist").expect(2).says("--force [--insist]");
         c.run("shell", "stack set quorum --force")
                 .expect(1)
                 .says("Entries that only unreachable members had are lost, even if they were acknowledged")
@@ -60,7 +60,7 @@ class ForcedStackTest extends ContainerFixture {
         assertTrue(state(c).contains("BLOCKED"), state(c));
 
         c.run("shell", "stack set quorum --force --yes").expect(0).says("a,b").says("only a,b had after index");
-        c.run("shell", "stack show").expect(0).says("quorum over tcp");
+        c.run("shell", "group statistics").expect(0).says("quorum over tcp");
         c.run("shell", "submit alone").expect(0);
         assertTrue(c.log().contains("FORCED line="), c.log());
 
@@ -70,7 +70,7 @@ class ForcedStackTest extends ContainerFixture {
             Await.until(
                     home.name() + " is in the forced group",
                     () -> members(home) == 3
-                            && home.run("shell", "stack show").output().contains("quorum over tcp"),
+                            && home.run("shell", "group statistics").output().contains("quorum over tcp"),
                     () -> home.log() + c.log());
         }
         a.run("shell", "submit together").expect(0);

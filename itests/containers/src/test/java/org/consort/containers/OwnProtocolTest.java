@@ -74,16 +74,16 @@ class OwnProtocolTest {
             load.awaitMore(500);
 
             install(homes.get(2));
-            homes.get(2).run("shell", "stack set sequencer").expect(0).says("sequencer");
+            homes.get(2).run("shell", "stack set sequencer").expect(0).says("changed");
             load.awaitMore(2_000);
             TestHome other = homes.get(1);
             Await.until(
                     "the sequencer's counters are shown",
-                    () -> other.run("shell", "stack show").output().contains("sequencer.delivered"),
+                    () -> other.run("shell", "group statistics").output().contains("sequencer.delivered"),
                     other::log);
             homes.get(0).run("shell", "stack set sequencer window.bytes=4096").expect(0);
             load.awaitMore(500);
-            other.run("shell", "stack set ring").expect(0).says("ring");
+            other.run("shell", "stack set ring").expect(0).says("changed");
             load.awaitMore(1_000);
 
             load.endsExactlyOnce();

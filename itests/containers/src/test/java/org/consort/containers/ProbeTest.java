@@ -137,13 +137,13 @@ class ProbeTest extends ContainerFixture {
 
         home.run("shell", command + " --yes").expect(0);
         home.run("shell", "submit again").expect(0);
-        home.run("shell", "stack show").says("faulty{window.bytes=90000}");
+        home.run("shell", "group statistics").says("faulty{window.bytes=90000}");
 
         Files.createFile(home.folder().resolve("throw"));
         home.run("shell", "submit fatal");
         Await.until(
                 "the previous protocol",
-                () -> home.run("shell", "stack show").output().contains("ring over"),
+                () -> home.run("shell", "group statistics").output().contains("ring over"),
                 home::log);
         assertTrue(home.log().contains("protocol 'faulty' (bundle test-faulty"), home::log);
         home.run("shell", "submit again").expect(0);

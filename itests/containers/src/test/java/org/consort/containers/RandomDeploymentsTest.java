@@ -63,7 +63,7 @@ class RandomDeploymentsTest {
         static Answer of(Result result) {
             if (result.code() == 0) {
                 return COMMITTED;
-            } else if (result.code() == FeatureNode.NO_ANSWER || result.output().contains("outcome unknown")) {
+            } else if (result.code() == FeatureNode.NO_ANSWER || result.output().contains("may have been executed")) {
                 return UNKNOWN;
             } else if (result.output().contains("; rolled back: ")) {
                 return ROLLED_BACK;
@@ -88,7 +88,7 @@ class RandomDeploymentsTest {
         Command submit(FeatureNode submitter) throws IOException {
             return next.isEmpty()
                     ? submitter.begin("feature remove " + name)
-                    : submitter.deploy(verb, next.get(), flaw == Flaw.UNHEALTHY ? "--timeout 1" : "");
+                    : submitter.deploy(verb, next.get(), flaw == Flaw.UNHEALTHY ? "--timeout 1s" : "");
         }
 
         Map<String, TestFeature> appliedTo(Map<String, TestFeature> before) {

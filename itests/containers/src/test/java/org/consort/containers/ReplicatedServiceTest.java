@@ -33,7 +33,7 @@ class ReplicatedServiceTest extends ContainerFixture {
 
     private static final int TIMES = Integer.getInteger("consort.replacements", 20) / 5;
     private static final int MORE = 50;
-    static final Pattern FIRST = Pattern.compile("\"service\":\"hot-standby\".*?\"replicas\":\\[\"(\\w+)");
+    static final Pattern FIRST = Pattern.compile("\"name\":\"hot-standby\".*?\"replicas\":\\[\"(\\w+)");
     private static final Pattern PAIR = Pattern.compile("([a-z.-]+)=(\\{[^}]*}|[^,{}]+)");
 
     /** Reports what it has done. */

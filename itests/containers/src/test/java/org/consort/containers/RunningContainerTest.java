@@ -42,7 +42,7 @@ class RunningContainerTest {
         home.run("shell", "group members --json").expect(0).says("\"name\":\"a\"");
         home.run("shell", "group view").expect(0).says("MAJORITY");
         home.run("shell", "versions list").expect(0).says("host");
-        home.run("shell", "group history").expect(0).says("after 0 changes");
+        home.run("shell", "group history").expect(0).says("CHANGES");
         home.run("shell", "submit hello").expect(0).says("INDEX");
         home.run("shell", "stack show").expect(0).says("ring");
     }
@@ -50,32 +50,32 @@ class RunningContainerTest {
     @Test
     void the_shell_changes_what_the_group_runs_on() throws Exception {
         home.run("shell", "stack set ring window.bytes=90000").expect(0).says("EPOCH");
-        home.run("shell", "stack show").expect(0).says("ring{window.bytes=90000}");
+        home.run("shell", "stack show").expect(0).says("window.bytes=90000");
         home.run("shell", "stack set rign")
                 .expect(1)
                 .says("nothing was changed")
                 .says("no protocol 'rign'");
-        home.run("shell", "stack set quorum").expect(0).says("quorum");
+        home.run("shell", "stack set quorum").expect(0).says("changed");
         home.run("shell", "submit hello").expect(0).says("INDEX");
-        home.run("shell", "stack set ring").expect(0).says("ring");
+        home.run("shell", "stack set ring").expect(0).says("changed");
         home.run("shell", "stack set ring windw.bytes=9").expect(1).says("closest match: 'window.bytes'");
-        home.run("shell", "stack set").expect(1).says("specify the protocol to change to");
+        home.run("shell", "stack set").expect(2).says("PROTOCOL is missing");
     }
 
     @Test
     void the_shell_answers_wrong_input_with_what_would_be_right() throws Exception {
-        home.run("shell", "group view tset").expect(1).says("no group 'tset'").says("closest match: test");
-        home.run("shell", "group veiw").expect(1).says("closest match: view").says("usage: consort:group");
-        home.run("shell", "group list --jsno").expect(1).says("unknown option '--jsno'");
-        home.run("shell", "submit test x --level atmoic").expect(1).says("unknown delivery level 'atmoic'");
-        home.run("shell", "submit more words than one").expect(1).says("quotes");
+        home.run("shell", "group view tset").expect(1).says("no group 'tset'").says("closest match: 'test'");
+        home.run("shell", "group veiw").expect(2).says("closest match: view").says("usage: group");
+        home.run("shell", "group list --jsno").expect(2).says("unknown option '--jsno'");
+        home.run("shell", "submit test x --level atmoic").expect(1).says("'level' is 'atmoic'");
+        home.run("shell", "submit more words than one").expect(2).says("quotes");
         home.run("shell", "nonsense")
                 .expect(1)
                 .says("unknown command 'nonsense'")
                 .says("'help' lists all commands");
-        home.run("shell", "help").expect(0).says("group history").says("submit");
-        home.run("shell", "help group").expect(0).says("usage: consort:group list");
-        home.run("shell", "group --help").expect(0).says("usage: consort:group list");
+        home.run("shell", "help").expect(0).says("group list|").says("submit");
+        home.run("shell", "help group").expect(0).says("group members [GROUP]");
+        home.run("shell", "group --help").expect(0).says("group members [GROUP]");
     }
 
     @Test

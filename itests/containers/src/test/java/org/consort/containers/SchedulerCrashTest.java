@@ -116,7 +116,7 @@ class SchedulerCrashTest extends ContainerFixture {
             int number = Integer.parseInt(id.substring(3));
             lines.append("job submit --json --id ").append(id);
             lines.append(" --attempts ").append(isRestartable(number) ? MANY_ATTEMPTS : 1);
-            lines.append(" --shell 'echo $CONSORT_JOB >> ").append(runs());
+            lines.append(" 'echo $CONSORT_JOB >> ").append(runs());
             // Some are long enough to be met by a kill.
             lines.append("; exec sleep ").append(number % 5 == 0 ? "1" : "0").append("'\n");
         }

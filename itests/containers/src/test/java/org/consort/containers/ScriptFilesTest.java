@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which files the scripts trust, copy and replace. The distribution has no jars, so no container starts. */
+/** Which files the scripts trust, copy and replace. The distribution has no bundles, so no container starts. */
 @Tag("full")
 class ScriptFilesTest {
 
@@ -24,7 +24,8 @@ class ScriptFilesTest {
 
     @BeforeEach
     void install() throws Exception {
-        shell("mkdir -p dist/lib dist/bundles; cp -R \"$0/bin\" \"$0/etc\" \"$0/deployment\" dist")
+        shell(
+                        "mkdir -p dist/lib dist/bundles; cp -R \"$0/bin\" \"$0/etc\" \"$0/deployment\" dist; cp \"$0\"/lib/consort-* dist/lib")
                 .expect(0);
     }
 

@@ -2,7 +2,6 @@ package org.consort.containers;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,10 +91,9 @@ class ServicesTest extends ContainerFixture {
     void commands_are_registered_under_the_scope_consort() throws Exception {
         EmbeddedContainer container = embed(TestHome.make(folder, "a").get(0));
 
-        Map<String, Object> properties = container.awaitService("org.consort.shell.GroupCommands", "");
+        Map<String, Object> properties =
+                container.awaitService("org.apache.felix.service.command.Function", "(osgi.command.function=voters)");
 
         assertEquals("consort", properties.get("osgi.command.scope"));
-        assertTrue(List.of((Object[]) properties.get("osgi.command.function"))
-                .containsAll(List.of("group", "submit", "stack", "status")));
     }
 }

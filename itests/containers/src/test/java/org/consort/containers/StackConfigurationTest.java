@@ -53,7 +53,7 @@ class StackConfigurationTest extends ContainerFixture {
     private static void awaitStack(TestHome home, String what) throws Exception {
         Await.until(
                 home.name() + " runs on " + what,
-                () -> home.run("shell", "stack show").output().contains(what),
+                () -> home.run("shell", "group statistics").output().contains(what),
                 home::log);
     }
 

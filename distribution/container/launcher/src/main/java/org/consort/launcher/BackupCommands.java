@@ -24,6 +24,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.GroupSettings;
+import org.consort.commands.CommandException;
+import org.consort.commands.CommandLine;
 import org.consort.database.Database;
 import org.consort.database.DatabaseSnapshot;
 import org.consort.database.KeyRange;
@@ -38,50 +40,38 @@ import org.consort.host.runtime.JvmDisk;
 import org.consort.host.runtime.PrivateDirectory;
 import org.consort.host.storage.LogFiles;
 import org.consort.host.storage.SnapshotFile;
-import org.consort.launcher.client.CommandLine;
+import org.consort.launcher.client.AdminSocket;
 import org.consort.launcher.client.ContainerProcess;
 import org.consort.launcher.client.EtcFolder;
 
 /** Implements {@code consort backup}, {@code restore} and {@code log}. See {@code docs/operations/backup.md}. */
 public final class BackupCommands {
-    private static final int WRONG = 2;
+
     private static final int ROWS_AT_ONCE = 1024;
     private static final long PROGRESS_SECONDS = 5;
-    private static final String USAGE = """
-            usage: consort backup FILE [--home DIR] [--group GROUP]
-                   consort restore FILE [--home DIR] [--group GROUP] [--to LOG-DIRECTORY]
-                   consort log verify|dump|export PATH [--until INDEX] [--to FILE]
 
-            backup      saves the state of a running group in a new file
-            restore     puts a backup into a stopped node without a log, which then founds the group from it
-            log verify  checks PATH, which is a backup, or the directory data/log-GROUP of a stopped node
-            log dump    lists its entries
-            log export  prints the database's rows as JSON or, with --to, writes a backup. --until omits later entries
-
-            Nothing is ever overwritten. Exit code 0: success, 1: failed, 2: invalid arguments.
-            """;
-
-    private final Path home = Path.of(System.getProperty("consort.default.home", ""));
+    private final Path home;
     private final AtomicLong readBytes = new AtomicLong();
     private final AtomicLong writtenBytes = new AtomicLong();
     private final PrintStream out;
     private final PrintStream errors;
 
-    BackupCommands(OutputStream out, PrintStream errors) {
+    BackupCommands(Path home, OutputStream out, PrintStream errors) {
+        this.home = home;
         this.out = new PrintStream(new BufferedOutputStream(out), false, StandardCharsets.UTF_8);
         this.errors = errors;
     }
 
-    /** Exits with 0 on success, 1 on failure, and 2 for an invalid command line. */
-    public static void main(String[] given) {
-        BackupCommands commands = new BackupCommands(System.out, System.err);
+    /** Runs a command, reports its progress, and returns the exit code. */
+    public static int run(String verb, CommandLine line, Path home) {
+        BackupCommands commands = new BackupCommands(home, System.out, System.err);
         var unused = Executors.newSingleThreadScheduledExecutor(task -> {
                     Thread thread = new Thread(task, "consort-progress");
                     thread.setDaemon(true);
                     return thread;
                 })
                 .scheduleWithFixedDelay(commands::printProgress, PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
-        System.exit(commands.run(given[0], List.of(given).subList(1, given.length)));
+        return commands.run(verb, line);
     }
 
     private void printProgress() {
@@ -89,21 +79,18 @@ public final class BackupCommands {
                 "consort: " + (readBytes.get() >> 20) + " MiB read, " + (writtenBytes.get() >> 20) + " MiB written");
     }
 
-    int run(String verb, List<String> words) {
+    int run(String verb, CommandLine line) {
         try {
-            switch (words.contains("--help") || words.contains("-h") ? "help" : verb) {
-                case "backup" -> backup(new CommandLine(words, List.of("--group GROUP")));
-                case "restore" -> restore(new CommandLine(words, List.of("--group GROUP", "--to DIR")));
-                case "log" -> log(new CommandLine(words, List.of("--until INDEX", "--to FILE")));
-                default -> out.print(USAGE);
+            switch (verb) {
+                case "backup" -> backup(line);
+                case "restore" -> restore(line);
+                default -> log(line);
             }
             if (out.checkError() || System.out.checkError()) {
                 throw new IOException("the output is incomplete, because it could not be written");
             }
-            return Main.OK;
-        } catch (IllegalArgumentException e) {
-            errors.println("consort: " + e.getMessage() + "; see 'consort " + verb + " --help'");
-            return WRONG;
+            return 0;
+
         } catch (NoSuchFileException e) {
             errors.println("consort: " + e.getFile() + " does not exist");
         } catch (AccessDeniedException e) {
@@ -113,7 +100,7 @@ public final class BackupCommands {
         } catch (OutOfMemoryError e) {
             errors.println("consort: out of memory: set a larger heap, as in JDK_JAVA_OPTIONS=-Xmx8g");
         }
-        return Main.FAILED;
+        return CommandException.FAILED;
     }
 
     private void backup(CommandLine line) throws IOException {
@@ -121,9 +108,7 @@ public final class BackupCommands {
         String group =
                 line.value("--group").map(name -> " '" + checkGroup(name) + "'").orElse("");
         SavedState saved = create(file, to -> {
-            if (new Client(new ContainerHome(home, home.toRealPath()).socket(), to)
-                            .shell("consort:backup --binary" + group)
-                    != Main.OK) {
+            if (new AdminSocket(home).run("consort:backup --binary" + group, to) != 0) {
                 throw new IOException("no backup was taken");
             }
         });
@@ -155,10 +140,14 @@ public final class BackupCommands {
         if (ContainerProcess.in(home).isPresent()) {
             throw new IOException("the node in " + home + " is running, so nothing was restored: stop all nodes first");
         }
+        String data = System.getProperty("consort.data", "data");
+        for (String option : ContainerProcess.userOptions()) {
+            data = option.startsWith("-Dconsort.data=") ? option.split("=", 2)[1] : data;
+        }
         EtcFolder etc = new EtcFolder(home);
         for (String pid : etc.startingWith("org.consort.group")) {
             if (group.equals(etc.read(pid).get("name"))) {
-                return home.resolve(framework.getOrDefault("consort.data", System.getProperty("consort.data", "data")))
+                return home.resolve(framework.getOrDefault("consort.data", data))
                         .resolve("log-" + group);
             }
         }
@@ -168,7 +157,7 @@ public final class BackupCommands {
 
     private void log(CommandLine line) throws IOException {
         Path path = operand(line, 1);
-        String verb = line.others().get(0);
+        String verb = line.operands(2).get(0);
         if (!verb.equals("export")
                 && (line.has("--to") || !List.of("verify", "dump").contains(verb))) {
             throw new IllegalArgumentException("expected verify, dump or export, and --to only with export");
@@ -280,16 +269,13 @@ public final class BackupCommands {
     }
 
     private static Path operand(CommandLine line, int at) {
-        if (line.others().size() != at + 1) {
+        if (line.operands(2).size() != at + 1) {
             throw new IllegalArgumentException("wrong number of arguments");
         }
-        return path(line.others().get(at));
+        return path(line.operands(2).get(at));
     }
 
-    /** The script may run this process in the home. */
     private static Path path(String given) {
-        return Path.of(System.getProperty("consort.directory", ""))
-                .resolve(given)
-                .toAbsolutePath();
+        return Path.of(given).toAbsolutePath();
     }
 }

@@ -19,7 +19,7 @@ import org.osgi.framework.launch.Framework;
 import org.osgi.framework.launch.FrameworkFactory;
 
 /** An OSGi framework with the distribution's bundles, from its start to its graceful stop. */
-final class Container {
+public final class Container {
 
     /** A node waits five seconds for its groups to agree on a view without it. Transports and logs need some time more. */
     private static final long STOP_MILLIS = 15_000;
@@ -28,6 +28,16 @@ final class Container {
 
     Container(ContainerHome home) {
         this.home = home;
+    }
+
+    /** The system properties {@code consort.base} and {@code consort.home} name the distribution and the home. */
+    public static void main(String[] arguments) throws BundleException, InterruptedException {
+        try {
+            System.exit(new Container(ContainerHome.fromSystemProperties()).run());
+        } catch (IOException | IllegalStateException | IllegalArgumentException e) {
+            System.err.println("consort: " + e.getMessage());
+            System.exit(1);
+        }
     }
 
     /** Runs until the framework stops, by a signal or a command of the shell. */
@@ -57,7 +67,7 @@ final class Container {
         do {
             end = framework.waitForStop(0);
         } while (end.getType() == FrameworkEvent.STOPPED_UPDATE);
-        return end.getType() == FrameworkEvent.ERROR ? Main.FAILED : Main.OK;
+        return end.getType() == FrameworkEvent.ERROR ? 1 : 0;
     }
 
     private void init(Framework framework) {

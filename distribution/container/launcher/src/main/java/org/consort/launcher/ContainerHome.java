@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import org.consort.launcher.client.HomeFolders;
 import org.consort.launcher.client.TextFile;
 
 /**

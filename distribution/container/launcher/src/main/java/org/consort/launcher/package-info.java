@@ -1,7 +1,7 @@
 /**
- * Starts a container in its home folder, and sends commands to a running one.
+ * Starts a container in its home folder, and backs up and restores its data.
  *
- * <p>Read {@link org.consort.launcher.Main} first. Everything runs on the main thread except the shutdown hook that stops
+ * <p>Read {@link org.consort.launcher.Container} first. Everything runs on the main thread except the shutdown hook that stops
  * the container.
  */
 @NullMarked

@@ -33,6 +33,7 @@ import org.consort.Node;
 import org.consort.NodeSettings;
 import org.consort.Receipt;
 import org.consort.View;
+import org.consort.commands.CommandLine;
 import org.consort.database.Database;
 import org.consort.database.Key;
 import org.consort.database.LockRequest;
@@ -298,8 +299,12 @@ class BackupCommandsTest {
 
     private static String run(int code, String verb, Object... words) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        int actual = new BackupCommands(out, new PrintStream(out, true, StandardCharsets.UTF_8))
-                .run(verb, Stream.of(words).map(String::valueOf).toList());
+        int actual = new BackupCommands(Path.of(""), out, new PrintStream(out, true, StandardCharsets.UTF_8))
+                .run(
+                        verb,
+                        new CommandLine(
+                                "[--to PATH] [--until INDEX]",
+                                Stream.of(words).map(String::valueOf).toList()));
         String said = out.toString(StandardCharsets.UTF_8);
         assertEquals(code, actual, said);
         return said;

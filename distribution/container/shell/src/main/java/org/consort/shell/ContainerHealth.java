@@ -1,6 +1,8 @@
 package org.consort.shell;
 
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,8 +12,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.VersionLevel;
+import org.consort.View;
+import org.consort.commands.Json;
+import org.consort.commands.TextTable;
 import org.consort.feature.Features;
 
 /** Whether this container is in all its configured groups, and the problems if it is not. */
@@ -22,7 +28,7 @@ final class ContainerHealth {
     /** Parts start one after the other: what is missing now may be there in a moment. */
     private static final long HOPELESS_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    private final GroupTracker groups;
+    private final Supplier<List<Group>> groups;
     private final Supplier<List<Problems.Problem>> problems;
     private final BooleanSupplier deploys;
     private List<Group> seen = List.of();
@@ -31,7 +37,7 @@ final class ContainerHealth {
     private boolean isLocal;
 
     /** If the container {@code deploys} features, it is healthy only when it runs those of its groups. */
-    ContainerHealth(GroupTracker groups, Supplier<List<Problems.Problem>> problems, BooleanSupplier deploys) {
+    ContainerHealth(Supplier<List<Group>> groups, Supplier<List<Problems.Problem>> problems, BooleanSupplier deploys) {
         this.deploys = deploys;
         this.groups = groups;
         this.problems = problems;
@@ -44,8 +50,8 @@ final class ContainerHealth {
     }
 
     /** Checks until the container is healthy, a problem is permanent, or the time is over. Meanwhile prints what it is waiting for. */
-    ContainerHealth await(int seconds, PrintStream progress) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+    ContainerHealth await(Duration timeout, PrintStream progress) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         String told = "";
         look();
         long hopeful = System.nanoTime();
@@ -94,12 +100,12 @@ final class ContainerHealth {
             all.put("healthy", isGood());
             all.put("groups", seen.stream().map(ContainerHealth::describe).toList());
             all.put("problems", wrong.stream().map(Problems.Problem::text).toList());
-            out.println(Json.of(all));
+            out.println(new String(Json.write(all), StandardCharsets.UTF_8));
             return;
         }
         out.println("running, pid " + ProcessHandle.current().pid());
         if (!seen.isEmpty()) {
-            StatusTables.printList(seen, out, false);
+            printGroups(out);
         }
         for (Group group : seen) {
             group.status().versions().stream()
@@ -114,8 +120,30 @@ final class ContainerHealth {
         wrong.forEach(problem -> out.println("problem: " + problem.text()));
     }
 
+    private void printGroups(PrintStream out) {
+        TextTable table = new TextTable(List.of("group", "state", "view", "members", "epoch", "self"));
+        for (Group group : seen) {
+            Optional<View> view = group.status().view();
+            Object number = view.<Object>map(View::number).orElse("-");
+            table.row(Stream.of(
+                            group.name(),
+                            group.state(),
+                            number,
+                            view.map(View::size).orElse(0),
+                            group.epoch(),
+                            group.self())
+                    .map(String::valueOf)
+                    .toList());
+        }
+        table.print(out);
+        seen.stream().filter(group -> !group.stateDetail().isEmpty()).forEach(group -> {
+            out.println(group.name() + " is " + group.state() + ":");
+            List.of(group.stateDetail().split("; ")).forEach(part -> out.println("  " + part));
+        });
+    }
+
     private void look() {
-        seen = groups.all();
+        seen = groups.get();
         List<Problems.Problem> found = new ArrayList<>(problems.get());
         if (seen.isEmpty() && found.isEmpty()) {
             found.add(new Problems.Problem(

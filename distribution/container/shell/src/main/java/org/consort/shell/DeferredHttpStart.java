@@ -6,13 +6,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.consort.Group;
 import org.consort.View;
+import org.consort.commands.NodeServices;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
-import org.osgi.service.component.annotations.ReferenceCardinality;
-import org.osgi.service.component.annotations.ReferencePolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +37,7 @@ public final class DeferredHttpStart {
     /** If a group does not form, the server starts after this time, so that users can find out why. */
     private static final long LATEST_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private final GroupTracker groups = new GroupTracker();
+    private final NodeServices node;
     private final Runnable lateBundles;
     private volatile boolean stopped;
     private volatile boolean over;
@@ -46,22 +45,13 @@ public final class DeferredHttpStart {
 
     /** Starts to wait, on a separate thread. */
     @Activate
-    public DeferredHttpStart(@Reference(target = "(consort.start=late)") Runnable lateBundles) {
+    public DeferredHttpStart(
+            @Reference(target = "(consort.start=late)") Runnable lateBundles, @Reference NodeServices node) {
+        this.node = node;
         this.lateBundles = lateBundles;
         Thread thread = new Thread(this::startWhenSettled, "consort-late-start");
         thread.setDaemon(true);
         thread.start();
-    }
-
-    /** Adds a group. */
-    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    public void addGroup(Group group) {
-        groups.add(group);
-    }
-
-    /** Removes a group. */
-    public void removeGroup(Group group) {
-        groups.remove(group);
     }
 
     /** Stops waiting. */
@@ -85,7 +75,7 @@ public final class DeferredHttpStart {
         long calmSince = began;
         List<Long> before = List.of();
         while (System.nanoTime() - began < LATEST_NANOS && System.nanoTime() - calmSince < CALM_NANOS) {
-            List<Group> all = groups.all();
+            List<Group> all = node.groups();
             List<Long> views = all.stream()
                     .map(group -> group.status().view().map(View::number).orElse(0L))
                     .toList();

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Dictionary;
 import java.util.List;
 import java.util.Optional;
+import org.consort.commands.AvailableModules;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -61,7 +62,7 @@ final class ForeignBundles {
         if (runs || isOurs) {
             return Optional.empty();
         }
-        return Modules.SPIS.keySet().stream()
+        return AvailableModules.SERVICES.stream()
                 .filter(service -> imports.contains(service.substring(0, service.lastIndexOf('.'))))
                 .findFirst()
                 .map(service -> "bundle " + bundle.getSymbolicName() + " " + bundle.getVersion() + " uses "

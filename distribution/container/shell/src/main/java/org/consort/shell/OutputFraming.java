@@ -35,4 +35,10 @@ final class OutputFraming extends OutputStream {
             out.write(piece);
         }
     }
+
+    /** Sends an empty frame, so that {@code PrintStream.checkError} finds out if the client has gone. */
+    @Override
+    public void flush() throws IOException {
+        out.write(new byte[] {(byte) type, 0, 0, 0, 0});
+    }
 }

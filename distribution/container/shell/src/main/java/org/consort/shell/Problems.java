@@ -17,11 +17,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.ProtocolStack;
+import org.consort.commands.AvailableModules;
 import org.consort.scheduler.Scheduler;
 import org.consort.spi.NameSuggestions;
-import org.consort.spi.Settings;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.InvalidSyntaxException;
@@ -101,7 +102,8 @@ public final class Problems {
         List<Problem> found = new ArrayList<>(new ForeignBundles(context).problems());
         Set<String> known = new TreeSet<>();
         for (ComponentDescriptionDTO description : components.getComponentDescriptionDTOs()) {
-            if (description.name.startsWith(OURS) || Modules.isModule(description.serviceInterfaces)) {
+            if (description.name.startsWith(OURS)
+                    || Stream.of(description.serviceInterfaces).anyMatch(AvailableModules.SERVICES::contains)) {
                 if (!description.configurationPolicy.equals("ignore")) {
                     known.addAll(List.of(description.configurationPid));
                 }
@@ -262,25 +264,6 @@ public final class Problems {
     private static boolean isWritable(Path file) {
         Path folder = file.toAbsolutePath().getParent();
         return folder != null && Files.isWritable(folder) && folder.toFile().getUsableSpace() > LARGEST_FILE_BYTES;
-    }
-
-    /** The modules on which this container can run groups. */
-    TextTable modules() {
-        return new Modules(context).table();
-    }
-
-    /** The configured settings of a group. */
-    Map<String, Object> settingsOf(String group) {
-        Map<String, Object> settings = new TreeMap<>();
-        for (Configuration each : configurations("(service.factoryPid=" + GROUP_PID + ")")) {
-            Dictionary<String, Object> properties = each.getProperties();
-            if (group.equals(String.valueOf(properties.get("name")).trim())) {
-                Collections.list(properties.keys()).stream()
-                        .filter(key -> !Settings.isContainerKey(key))
-                        .forEach(key -> settings.put(key, properties.get(key)));
-            }
-        }
-        return settings;
     }
 
     /** The time of the last change of a configuration's file, in milliseconds; 0 if that is unknown. */

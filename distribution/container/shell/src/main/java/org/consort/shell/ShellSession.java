@@ -12,6 +12,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -20,6 +21,10 @@ import org.apache.felix.gogo.runtime.CommandNotFoundException;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Converter;
+import org.consort.commands.CommandException;
+import org.consort.commands.Endpoint;
+import org.consort.commands.LocalEndpoint;
+import org.consort.commands.NodeServices;
 
 /** The session of a client of the socket: a single command, or a shell until {@code exit} or until the client closes the connection. */
 final class ShellSession implements Runnable {
@@ -29,10 +34,12 @@ final class ShellSession implements Runnable {
 
     private final SocketChannel channel;
     private final CommandProcessor processor;
+    private final NodeServices node;
 
-    ShellSession(SocketChannel channel, CommandProcessor processor) {
+    ShellSession(SocketChannel channel, CommandProcessor processor, NodeServices node) {
         this.channel = channel;
         this.processor = processor;
+        this.node = node;
     }
 
     @Override
@@ -59,7 +66,9 @@ final class ShellSession implements Runnable {
             session.currentDir(Path.of(directory));
             session.put("SCOPE", "consort:gogo:felix:*");
             BufferedReader lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
-            if (mode.equals("run")) {
+            if (mode.equals("request")) {
+                code = respond(command.split(" ", -1), in, console);
+            } else if (mode.equals("run")) {
                 code = execute(session, command, errors, NOBODY);
             } else if (mode.equals("lines")) {
                 sendCompletions(session, out);
@@ -86,20 +95,30 @@ final class ShellSession implements Runnable {
                 .write(ByteBuffer.allocate(4).putInt(code).array());
     }
 
+    /** The head has the method, the target, the timeout, and the length of the body. */
+    private int respond(String[] head, DataInputStream in, PrintStream console) throws IOException {
+        Endpoint.Request request = new Endpoint.Request(head[0], head[1], Optional.of(Duration.parse(head[2])));
+        return new LocalEndpoint(node, console::checkError)
+                .send(request, in, Integer.parseInt(head[3]), console::println);
+    }
+
     /** The user at the other end. */
     private interface User {
         /** Returns the next command or, if the question is not empty, the answer to it. Empty if there is none. */
-        Optional<String> says(String question) throws IOException;
+        Optional<String> readLine(String question) throws IOException;
     }
 
     /** Sends the client the completions for its Tab key. */
     private static void sendCompletions(CommandSession session, DataOutputStream out) throws IOException {
-        List<String> commands = new ArrayList<>();
+        List<String> commands = new ArrayList<>(GogoCommands.completions());
         if (session.get(".commands") instanceof Collection<?> names) {
-            names.forEach(name -> commands.add(String.valueOf(name)));
+            names.stream()
+                    .map(String::valueOf)
+                    .filter(name -> !name.startsWith("consort:"))
+                    .forEach(commands::add);
         }
         new OutputFraming(out, OutputFraming.WORDS)
-                .write(String.join("\n", CommandHelp.beginnings(commands)).getBytes(StandardCharsets.UTF_8));
+                .write(String.join("\n", commands).getBytes(StandardCharsets.UTF_8));
     }
 
     private static int shell(CommandSession session, PrintStream errors, User user) throws IOException {
@@ -107,7 +126,7 @@ final class ShellSession implements Runnable {
                 .println(
                         "Consort shell. 'help' lists the commands; 'exit' closes the shell and leaves the container running.");
         while (true) {
-            String line = user.says("").orElse("exit");
+            String line = user.readLine("").orElse("exit");
             if (line.strip().equals("exit") || line.strip().equals("quit")) {
                 return 0;
             }
@@ -125,19 +144,19 @@ final class ShellSession implements Runnable {
                 session.getConsole().println(session.format(result, Converter.INSPECT));
             }
             return 0;
-        } catch (CommandFailure e) {
-            PrintStream out = e.code() == CommandFailure.NONE ? session.getConsole() : errors;
-            out.print(e.text().isEmpty() ? "" : e.text() + System.lineSeparator());
-            return !e.option().isEmpty() && user.says("continue? yes/no> ").equals(Optional.of("yes"))
-                    ? execute(session, line + " " + e.option(), errors, NOBODY)
-                    : e.code();
+        } catch (CommandException e) {
+            int code = e.report(errors);
+            return !e.confirmation().isEmpty()
+                            && user.readLine("continue? yes/no> ").equals(Optional.of("yes"))
+                    ? execute(session, line + " " + e.confirmation(), errors, NOBODY)
+                    : code;
         } catch (CommandNotFoundException e) {
             errors.println("unknown command '" + e.getCommand() + "'; 'help' lists all commands");
-            return CommandFailure.FAILED;
+            return CommandException.FAILED;
         } catch (Exception e) {
             // Any exception of a command is reported to the user, and does not affect the container.
             errors.println(e.getMessage() == null ? e.toString() : e.getMessage());
-            return CommandFailure.FAILED;
+            return CommandException.FAILED;
         }
     }
 }

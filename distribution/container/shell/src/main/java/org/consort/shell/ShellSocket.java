@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
+import org.consort.commands.NodeServices;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,14 +33,16 @@ final class ShellSocket {
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final CommandProcessor processor;
+    private final NodeServices node;
     private final Path path;
     private final Path unready;
     private final ServerSocketChannel server;
     private final Set<SocketChannel> clients = ConcurrentHashMap.newKeySet();
 
     /** Opens the socket. The commands are registered before the file appears, so a client that finds it can use them. */
-    ShellSocket(Path home, CommandProcessor processor) throws IOException {
+    ShellSocket(Path home, CommandProcessor processor, NodeServices node) throws IOException {
         this.processor = processor;
+        this.node = node;
         this.path = shortest(home.resolve("run/shell.sock"));
         Files.createDirectories(path.toAbsolutePath().getParent());
         this.server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
@@ -97,7 +100,7 @@ final class ShellSocket {
         clients.add(client);
         start(
                 () -> {
-                    new ShellSession(client, processor).run();
+                    new ShellSession(client, processor, node).run();
                     clients.remove(client);
                 },
                 "consort-shell-session");

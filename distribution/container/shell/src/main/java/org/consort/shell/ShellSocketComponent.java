@@ -3,6 +3,7 @@ package org.consort.shell;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.apache.felix.service.command.CommandProcessor;
+import org.consort.commands.NodeServices;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -23,10 +24,13 @@ public final class ShellSocketComponent {
     /** Called by Declarative Services, once the commands are registered. */
     @Activate
     public ShellSocketComponent(
-            BundleContext context, @Reference CommandProcessor processor, @Reference GroupCommands commands)
+            BundleContext context,
+            @Reference CommandProcessor processor,
+            @Reference GogoCommands commands,
+            @Reference NodeServices node)
             throws IOException {
         String home = context.getProperty("consort.home");
-        socket = home == null ? null : new ShellSocket(Path.of(home), processor);
+        socket = home == null ? null : new ShellSocket(Path.of(home), processor, node);
     }
 
     /** Closes the socket. */

@@ -7,6 +7,7 @@ import java.io.PrintStream;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,7 +28,7 @@ class ContainerHealthTest {
         Supplier<Group.State> state =
                 () -> reads.incrementAndGet() > readsWhileJoining ? Group.State.ACTIVE : Group.State.JOINING;
         Features features = proxy(Features.class, (self, method, arguments) -> Optional.ofNullable(whyNotReady));
-        GroupTracker groups = new GroupTracker();
+        List<Group> groups = new ArrayList<>();
         groups.add(proxy(Group.class, (self, method, arguments) -> switch (method.getName()) {
             case "state" -> state.get();
             case "status" ->
@@ -45,8 +46,8 @@ class ContainerHealthTest {
             default -> "";
         }));
 
-        ContainerHealth health = new ContainerHealth(groups, List::of, () -> true)
-                .await(0, new PrintStream(OutputStream.nullOutputStream()));
+        ContainerHealth health = new ContainerHealth(() -> groups, List::of, () -> true)
+                .await(Duration.ZERO, new PrintStream(OutputStream.nullOutputStream()));
 
         assertEquals(healthy, health.isGood());
         assertEquals(healthy, health.isGood(), "the verdict has changed without another check");

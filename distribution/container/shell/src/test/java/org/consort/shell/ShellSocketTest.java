@@ -12,6 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
+import org.consort.commands.NodeServices;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,7 +41,7 @@ class ShellSocketTest {
     @Test
     void the_socket_is_seen_when_commands_are_known_and_not_before() throws Exception {
         Path file = home.resolve("run/shell.sock");
-        ShellSocket socket = new ShellSocket(home, fake(CommandProcessor.class));
+        ShellSocket socket = new ShellSocket(home, fake(CommandProcessor.class), new NodeServices());
         assertTrue(looks.await(LIMIT_NANOS, TimeUnit.NANOSECONDS));
         assertFalse(Files.exists(file));
         commands.add("consort:status");

@@ -3,34 +3,28 @@ package org.consort.demo.driver;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.consort.commands.CommandLine;
 
-/** Runs the demo; see {@link Options#USAGE}. */
+/** Runs the demo, for {@code consort demo}. */
 public final class Main {
 
     private static final long STOP_SECONDS = 20;
 
     private Main() {}
 
-    /** Exits with 0 only if the demo kept everything that it promises. */
-    public static void main(String[] arguments) throws Exception {
-        List<String> words = Arrays.asList(arguments);
-        if (words.contains("--help") || words.contains("-h")) {
-            System.out.print(Options.USAGE);
-            return;
-        }
-        Path base = Path.of(System.getProperty("consort.base", "")).toAbsolutePath();
+    /** Returns the exit code, which is 0 only if all checks have passed. The launcher calls this by reflection. */
+    public static int run(Path base, CommandLine line, int columns) throws InterruptedException {
         try {
-            Options options = Options.parse(base, Boolean.getBoolean("consort.terminal"), words);
-            System.exit(run(options, InputText.read(options.input())) ? 0 : 1);
+            Options options = Options.of(base, line, columns);
+            return run(options, InputText.read(options.input())) ? 0 : 1;
         } catch (IllegalArgumentException e) {
             System.err.println("consort demo: " + e.getMessage());
-            System.exit(1);
+            return 1;
         } catch (IOException e) {
             System.err.println("consort demo: " + reason(e) + "; --folder DIR chooses another folder");
-            System.exit(1);
+            return 1;
         }
     }
 
@@ -42,7 +36,7 @@ public final class Main {
 
     private static boolean run(Options options, InputText text) throws IOException, InterruptedException {
         Workspace workspace = Workspace.prepare(options, options.members() + 1);
-        Screen screen = new Screen(System.out, !options.plain(), Integer.getInteger("consort.columns", 80));
+        Screen screen = new Screen(System.out, options.columns() > 0, options.columns());
         DemoResult result = new DemoResult();
         AtomicBoolean leave = new AtomicBoolean();
         boolean good = false;

@@ -24,7 +24,7 @@ final class Workspace {
 
     private Workspace(Options options, Path folder, List<String> addresses) {
         this.base = options.base();
-        this.transport = options.transport().type();
+        this.transport = options.transport();
         this.folder = folder;
         this.addresses = addresses;
     }

@@ -28,6 +28,35 @@ final class AgreementHandlers {
 
     private AgreementHandlers() {}
 
+    static List<Command> commands() {
+        String columns = "agreement=name kind value spread contributors version settled frozen=frozen.value detail";
+        return List.of(
+                new Command("agree list", "List the equilibrium agreements", "GET ~/agreements")
+                        .prints("agreements: " + columns),
+                new Command("agree view NAME", "Show an agreement", "GET ~/agreements/{NAME}").prints(columns),
+                new Command(
+                                "agree open NAME KIND [--epsilon NUMBER] [--function NAME]",
+                                "Open an agreement of kind join, midpoint, average or own",
+                                "PUT ~/agreements/{NAME}")
+                        .sends("{'kind': 'KIND', 'epsilon': '#--epsilon', 'function': '--function'}")
+                        .example("load average --epsilon 0.01"),
+                new Command(
+                                "agree propose NAME VALUE",
+                                "Propose a number, or KEY=NUMBER for a join",
+                                "POST ~/agreements/{NAME}/propose")
+                        .before(AgreementHandlers::splitProposal)
+                        .sends("{'value': '#VALUE'}")
+                        .prints(columns),
+                new Command(
+                                "agree freeze NAME [--wait DURATION]",
+                                "Record the settled value in the log",
+                                "POST ~/agreements/{NAME}/freeze")
+                        .sends("{'waitMillis': '--wait'}")
+                        .prints("value epoch=receipt.epoch index=receipt.index"),
+                new Command("agree drop NAME [--force]", "Delete an agreement", "DELETE ~/agreements/{NAME}")
+                        .destroys("all proposed and frozen values of '{NAME}'"));
+    }
+
     static List<Route> routes() {
         return List.of(
                 Route.get(AGREEMENTS, AgreementHandlers::list),
@@ -41,6 +70,15 @@ final class AgreementHandlers {
                                 AGREEMENT + "/freeze",
                                 request -> freeze(request, named(request).kind()))
                         .fields("waitMillis"));
+    }
+
+    private static void splitProposal(Map<String, Object> arguments) {
+        String text = String.valueOf(arguments.get("VALUE"));
+        int equals = text.lastIndexOf('=');
+        if (equals > 0) {
+            arguments.put(
+                    "VALUE", Map.of(text.substring(0, equals), Command.number("VALUE", text.substring(equals + 1))));
+        }
     }
 
     private static ApiResponse list(ApiRequest request) {

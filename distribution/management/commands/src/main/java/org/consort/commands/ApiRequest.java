@@ -1,5 +1,6 @@
 package org.consort.commands;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.consort.Force;
 import org.consort.Group;
 import org.consort.ProtocolStack;
 import org.consort.StackChangeResult;
@@ -42,6 +44,9 @@ public final class ApiRequest {
         this.deadlineNanos = System.nanoTime() + caller.timeout().toNanos();
         this.query = new Query(query, route.query());
         wantRole(route.role());
+        if (route.isLocalOnly()) {
+            requireLocalCaller();
+        }
     }
 
     /** The services of this node. */
@@ -77,7 +82,7 @@ public final class ApiRequest {
         if (value == null) {
             throw new IllegalStateException("route " + route.path() + " has no {" + name + "}");
         }
-        return value;
+        return hasLocalCaller() ? new String(Query.decode(value), StandardCharsets.UTF_8) : value;
     }
 
     /** The query parameters. */
@@ -116,6 +121,35 @@ public final class ApiRequest {
             wantToken("a stack in memory deletes the group's log");
         }
         return group().changeStack(stack);
+    }
+
+    /** Forces the group onto a stack, if the client may. */
+    CompletableFuture<StackChangeResult> forceStack(ProtocolStack stack, Force force) {
+        requireLocalCaller();
+        return group().changeStack(stack, force);
+    }
+
+    private boolean hasLocalCaller() {
+        return caller instanceof LocalEndpoint.LocalCaller;
+    }
+
+    private void requireLocalCaller() {
+        if (!hasLocalCaller()) {
+            throw new Problem(
+                    Problem.FORBIDDEN,
+                    "local-only",
+                    "this is not available over HTTP: run the command on the node's machine, as the owner of its home and without --at");
+        }
+    }
+
+    /** The parameter {@code limit}: how many items a response may have. */
+    int limit() {
+        long limit = query.number("limit").orElse(100L);
+        int most = hasLocalCaller() ? Integer.MAX_VALUE : 1000;
+        if (limit < 1 || limit > most) {
+            throw Query.wrong("limit", "must be from 1 to " + most);
+        }
+        return (int) limit;
     }
 
     /** Changes the group's voters, if the client may. */

@@ -1,47 +1,68 @@
 package org.consort.commands;
 
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import org.osgi.framework.Bundle;
-import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 
-/** The protocols, transports and security levels on which this node can run a group. */
-final class AvailableModules {
+/** The protocols, transports, models and security levels that this node has. */
+public final class AvailableModules {
 
-    private static final List<String> LEVELS = List.of("none", "authenticated", "encrypted");
+    /** The service interface of each kind of module. */
+    public static final List<String> SERVICES = List.of(
+            "org.consort.spi.protocol.ProtocolFactory",
+            "org.consort.spi.transport.Transport",
+            "org.consort.spi.model.ModelFactory");
+
+    private static final List<String> KINDS = List.of("protocol", "transport", "abstraction");
 
     private AvailableModules() {}
 
-    /** The names to use in a change of the stack. */
+    /** The names to use in a change of the stack, and the bundles of all modules. */
     static Map<String, Object> here() {
+        List<Object> modules = new ArrayList<>();
+        for (String kind : KINDS) {
+            bundles(kind, "")
+                    .forEach((type, bundle) -> modules.add(Map.of(
+                            "kind",
+                            kind,
+                            "type",
+                            type,
+                            "bundle",
+                            String.valueOf(bundle.getSymbolicName()),
+                            "version",
+                            bundle.getVersion())));
+        }
         return Map.of(
                 "protocols",
-                names("org.consort.spi.protocol.ProtocolFactory", "consort.protocol"),
+                bundles("protocol", "").keySet(),
                 "transports",
-                names("org.consort.spi.transport.Transport", "consort.transport.name"),
+                bundles("transport", ".name").keySet(),
                 "security",
-                LEVELS);
+                List.of("none", "authenticated", "encrypted"),
+                "modules",
+                modules);
     }
 
-    private static Collection<String> names(String service, String property) {
-        Optional<BundleContext> bundles = Optional.ofNullable(FrameworkUtil.getBundle(AvailableModules.class))
-                .map(Bundle::getBundleContext);
-        Collection<String> names = new TreeSet<>();
+    private static Map<String, Bundle> bundles(String kind, String propertySuffix) {
+        Bundle own = FrameworkUtil.getBundle(AvailableModules.class);
+        Map<String, Bundle> bundles = new TreeMap<>();
         try {
-            ServiceReference<?>[] found =
-                    bundles.isEmpty() ? null : bundles.get().getAllServiceReferences(service, null);
+            // Includes services that this bundle can't call because they use another version of the API.
+            ServiceReference<?>[] found = own == null
+                    ? null
+                    : own.getBundleContext().getAllServiceReferences(SERVICES.get(KINDS.indexOf(kind)), null);
             for (ServiceReference<?> each : found == null ? new ServiceReference<?>[0] : found) {
-                names.add(String.valueOf(each.getProperty(property)));
+                bundles.computeIfAbsent(
+                        String.valueOf(each.getProperty("consort." + kind + propertySuffix)), name -> each.getBundle());
             }
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException("invalid service filter", e);
         }
-        return names;
+        return bundles;
     }
 }

@@ -55,6 +55,10 @@ final class ClientDatabase {
         return database.create(writable(table), quotaBytes);
     }
 
+    CompletableFuture<Long> drop(String table) {
+        return database.drop(writable(table));
+    }
+
     CompletableFuture<Long> put(String table, Key key, byte[] value) {
         return database.put(writable(table), key, value);
     }

@@ -30,6 +30,11 @@ final class ClientDeployer {
     /** Reads the request's body, and downloads the bundles that it names. */
     FeatureArchive read(Consumer<String> progress) {
         try {
+            if (request.caller() instanceof LocalEndpoint.LocalCaller local
+                    && local.request().feature().isPresent()) {
+                FeatureZip feature = local.request().feature().get();
+                return request.featureReader().read(feature.file, feature.repositories, progress);
+            }
             return request.featureReader().read(request.caller().input(), progress);
         } catch (IOException e) {
             throw Problem.bad("wrong-feature", String.valueOf(e.getMessage()));

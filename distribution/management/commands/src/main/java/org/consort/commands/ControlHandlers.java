@@ -22,6 +22,24 @@ final class ControlHandlers {
 
     private ControlHandlers() {}
 
+    static List<Command> commands() {
+
+        return List.of(
+                new Command(
+                                "group history [GROUP] [--last N]",
+                                "Show the latest changes and the head of their history",
+                                "GET ~/changes?last={--last}")
+                        .prints(
+                                "records: number epoch=receipt.epoch index=receipt.index decided=decidedAt type origin decision hash; changes=count head=hash"),
+                new Command(
+                                "change make TYPE [TEXT] [--rule RULE]",
+                                "Submit a change that members vote on",
+                                "POST ~/changes")
+                        .sends("{'type': 'TYPE', 'text': 'TEXT', 'rule': '--rule'}")
+                        .prints("outcome decision epoch=receipt.epoch index=receipt.index")
+                        .succeedsIf("decision", "COMMITTED"));
+    }
+
     static List<Route> routes() {
         return List.of(
                 Route.get("/v1/groups/{group}/changes", ControlHandlers::history)

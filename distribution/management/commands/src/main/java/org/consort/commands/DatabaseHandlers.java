@@ -19,10 +19,41 @@ import org.consort.database.Transaction;
 final class DatabaseHandlers {
 
     private static final String TABLE = "/v1/groups/{group}/tables/{table}";
-    private static final long ROWS = 100;
-    private static final long MOST_ROWS = 1000;
 
     private DatabaseHandlers() {}
+
+    static List<Command> commands() {
+
+        return List.of(
+                new Command("db tables", "List the tables", "GET ~/tables")
+                        .prints("tables: table=name revision rows bytes quota=quotaBytes"),
+                new Command("db create TABLE [--quota SIZE]", "Create a table", "PUT ~/tables/{TABLE}")
+                        .sends("{'quotaBytes': '--quota'}")
+                        .prints("revision")
+                        .example("stock --quota 16MiB"),
+                new Command("db drop TABLE [--force]", "Delete a table", "DELETE ~/tables/{TABLE}")
+                        .destroys("all rows of '{TABLE}'")
+                        .prints("revision"),
+                new Command(
+                                "db get TABLE KEY [--local]",
+                                "Read a row; --local may return a stale one",
+                                "GET ~/tables/{TABLE}/row?key={KEY}&read=local{--local}")
+                        .prints("key revision value=text|base64"),
+                new Command(
+                                "db put TABLE KEY VALUE [--if REVISION]",
+                                "Write a row",
+                                "PUT ~/tables/{TABLE}/row?key={KEY}&revision={--if}")
+                        .sends("VALUE")
+                        .prints("revision")
+                        .example("stock chairs twelve"),
+                new Command("db delete TABLE KEY", "Delete a row", "DELETE ~/tables/{TABLE}/row?key={KEY}")
+                        .prints("revision"),
+                new Command(
+                                "db scan TABLE [PREFIX] [--limit N] [--local]",
+                                "List rows, 100 by default",
+                                "GET ~/tables/{TABLE}/rows?prefix={PREFIX}&limit={--limit}&read=local{--local}")
+                        .prints("rows: key=key|keyBase64 revision value=text|base64"));
+    }
 
     static List<Route> routes() {
         return List.of(
@@ -33,7 +64,8 @@ final class DatabaseHandlers {
                 Route.of("PUT", TABLE + "/row", DatabaseHandlers::put).query("key", "revision"),
                 Route.of("DELETE", TABLE + "/row", DatabaseHandlers::delete).query("key"),
                 Route.of("POST", "/v1/groups/{group}/transactions", DatabaseHandlers::transact)
-                        .fields("steps", "lock", "token", "unlock"));
+                        .fields("steps", "lock", "token", "unlock"),
+                Route.of("DELETE", TABLE, DatabaseHandlers::drop).localOnly());
     }
 
     private static ApiResponse tables(ApiRequest request) {
@@ -59,6 +91,10 @@ final class DatabaseHandlers {
         return acked(Outcomes.done(request, () -> database.create(request.variable("table"), quota)));
     }
 
+    private static ApiResponse drop(ApiRequest request) throws InterruptedException {
+        return acked(Outcomes.done(request, () -> new ClientDatabase(request).drop(request.variable("table"))));
+    }
+
     private static ApiResponse acked(Outcome.Done<Long> done) {
         return ApiResponse.acked(done.receipt(), Map.of("revision", done.value()));
     }
@@ -74,13 +110,10 @@ final class DatabaseHandlers {
     }
 
     private static ApiResponse scan(ApiRequest request) throws InterruptedException {
-        long limit = request.query().number("limit").orElse(ROWS);
-        if (limit < 1 || limit > MOST_ROWS) {
-            throw Query.wrong("limit", "must be from 1 to " + MOST_ROWS);
-        }
+        int limit = request.limit();
         KeyRange range = request.ask(() -> range(request.query()));
         return new ClientDatabase(request).read(request.variable("table"), reading -> {
-            List<Row> rows = reading.scan(range, (int) limit);
+            List<Row> rows = reading.scan(range, limit);
             Map<String, Object> facts = new LinkedHashMap<>();
             facts.put("revision", reading.revision());
             facts.put("rows", rows.stream().map(DatabaseHandlers::facts).toList());

@@ -36,6 +36,32 @@ final class DeploymentHandlers {
         FeatureChange change(Consumer<String> progress);
     }
 
+    static List<Command> commands() {
+        String upload = " FILE [--where CONDITION] [--repository URL]... [--dry-run] [--timeout DURATION]";
+        String query = "?progress=true&dryRun=true{--dry-run}&timeoutMillis={--timeout}";
+        return List.of(
+                new Command(
+                                "feature install" + upload,
+                                "Install a feature on all members or on none",
+                                "POST ~/features" + query + "&where={--where}")
+                        .prints("= summary")
+                        .succeedsIf("succeeded", true)
+                        .example("shop.json --where role=worker --timeout 2m"),
+                new Command(
+                                "feature update" + upload,
+                                "Update a feature",
+                                "POST ~/features" + query + "&where={--where}&action=update")
+                        .prints("= summary")
+                        .succeedsIf("succeeded", true),
+                new Command(
+                                "feature remove NAME [--dry-run] [--timeout DURATION]",
+                                "Remove a feature",
+                                "DELETE ~/features/{NAME}" + query)
+                        .before(FeatureHandlers::checkName)
+                        .prints("= summary")
+                        .succeedsIf("succeeded", true));
+    }
+
     List<Route> routes() {
         return List.of(
                 Route.of("POST", FeatureHandlers.FEATURES, this::upload)

@@ -20,6 +20,19 @@ final class FeatureHandlers {
 
     private FeatureHandlers() {}
 
+    static List<Command> commands() {
+
+        return List.of(
+                new Command("feature list", "List the installed features", "GET ~/features")
+                        .prints("features: feature=name version bundles=bundleCount where; problems: member problem"),
+                new Command("feature show NAME", "Show a feature and its bundles", "GET ~/features/{NAME}")
+                        .before(FeatureHandlers::checkName)
+                        .prints(
+                                "feature=name id where; bundles: bundle=id size=sizeBytes sha256; problems: member problem; = document"),
+                new Command("feature history [--last N]", "List the deployments", "GET ~/deployments?last={--last}")
+                        .prints("deployments: id time action feature submitter phase reason"));
+    }
+
     static List<Route> routes() {
         return List.of(
                 Route.get(FEATURES, FeatureHandlers::list).load(Route.Load.LOCAL),
@@ -27,6 +40,13 @@ final class FeatureHandlers {
                 Route.get("/v1/groups/{group}/deployments", FeatureHandlers::history)
                         .query("last")
                         .load(Route.Load.LOCAL));
+    }
+
+    static void checkName(Map<String, Object> arguments) {
+        if (arguments.get("NAME") instanceof String name && !name.matches("\\w[\\w.-]*")) {
+            throw new IllegalArgumentException(
+                    "'" + name + "' is not the name of a feature: use its artifact ID, as in 'feature list'");
+        }
     }
 
     private static ApiResponse list(ApiRequest request) {

@@ -4,9 +4,13 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Delivery;
+import org.consort.Force;
 import org.consort.Group;
 import org.consort.Message;
 import org.consort.Outcome;
@@ -18,7 +22,74 @@ import org.consort.spi.Role;
 /** Groups, their stacks and voters, and messages to them. */
 final class GroupHandlers {
 
+    private static final String FORCE_WARNING = """
+            --force is for a group whose protocol can no longer order messages, because too many members are gone or the protocol has a bug.
+            Every reachable member reports its log. The member with the longest log continues alone, on a new line.
+            All others rejoin it, including those that return later, and save entries that only they had in a divergence file.
+            Entries that only unreachable members had are lost, even if they were acknowledged. If those members are still running as a group,
+            everything that they order until they reconnect is lost too. Bring them back instead if you can.
+            --force is refused while the protocol still orders messages, unless you add --insist.""";
+
     private GroupHandlers() {}
+
+    static List<Command> commands() {
+        String group = "group=name state view=view.number members=view.members epoch self why";
+        String set = "stack set [GROUP] PROTOCOL [KEY=VALUE]... [--transport NAME] [--security LEVEL]";
+        String stack =
+                "{'protocol': 'PROTOCOL', 'transport': '--transport', 'security': '--security', 'settings': 'KEY=VALUE'";
+        String voters = "nodes: name role state disk";
+        String versions = "modules: module level installed";
+        return List.of(
+                new Command("group list", "List the groups and their states", "GET /v1/groups")
+                        .prints("groups: " + group),
+                new Command("group show [GROUP]", "Show the state of one group", "GET ~").prints(group),
+                new Command("group view [GROUP]", "Show the current view, oldest member first", "GET ~/view")
+                        .prints("view=number index line policy members"),
+                new Command("group members [GROUP]", "List the members", "GET ~/members")
+                        .prints("members: rank name incarnation ordinal addresses properties self")
+                        .example("--watch"),
+                new Command("group events [GROUP]", "List recent views, suspicions and stack changes", "GET ~/history")
+                        .prints("events: id type view=number what=state|stack.protocol members joined left why"),
+                new Command("group statistics [GROUP]", "Show the counters", "GET ~/statistics").prints("statistics:"),
+                new Command("group settings [GROUP]", "Show this node's configuration of the group", "GET ~/settings")
+                        .prints("settings:"),
+                new Command(
+                                "submit [GROUP] TEXT [--id ID] [--level broadcast|reliable|atomic]",
+                                "Submit a message",
+                                "POST ~/messages?id={--id}&level={--level}")
+                        .sends("TEXT")
+                        .example("orders 'two chairs'"),
+                new Command("stack show [GROUP]", "Show the current stack", "GET ~/stack")
+                        .prints("protocol transport security settings"),
+                new Command("stack list", "List the installed protocols, transports and models", "GET /v1/modules")
+                        .prints("protocols transports security; modules: kind type bundle version"),
+                new Command(set, "Change the stack; omitted protocol settings return to their defaults", "PUT ~/stack")
+                        .sends(stack + "}")
+                        .prints("outcome epoch after=lastIndex")
+                        .example("ring resilience=2 --transport aeron"),
+                new Command(
+                                set + " --force [--insist] [--yes]",
+                                "Force a blocked group to continue, which can lose acknowledged writes",
+                                "POST ~/stack/force")
+                        .sends(stack + ", 'insist': '--insist', 'confirmed': '--yes'}")
+                        .prints("outcome epoch after=lastIndex line missing lost"),
+                new Command("voters list", "List voters and learners", "GET ~/voters").prints(voters),
+                new Command("voters add NAME", "Make a member a voter", "POST ~/voters")
+                        .sends("{'add': ['NAME']}")
+                        .prints(voters),
+                new Command("voters remove NAME", "Remove a voter", "POST ~/voters")
+                        .sends("{'remove': ['NAME']}")
+                        .prints(voters),
+                new Command("voters replace OLD [NEW]", "Replace a voter or its disk", "POST ~/voters")
+                        .sends("{'replace': ['OLD', 'NEW']}")
+                        .prints(voters),
+                new Command("versions list [GROUP]", "List the version levels", "GET ~/versions").prints(versions),
+                new Command(
+                                "versions raise [GROUP]",
+                                "Raise the version levels, which can't be undone",
+                                "POST ~/versions/raise")
+                        .prints(versions));
+    }
 
     static List<Route> routes() {
         return List.of(
@@ -56,8 +127,16 @@ final class GroupHandlers {
                 Route.of("POST", "/v1/groups/{group}/versions/raise", GroupHandlers::raiseVersions)
                         .load(Route.Load.OPERATOR),
                 Route.of("POST", "/v1/groups/{group}/messages", GroupHandlers::submit)
-                        .query("id")
-                        .role(Role.WRITE));
+                        .query("id", "level")
+                        .role(Role.WRITE),
+                Route.get(
+                                "/v1/groups/{group}/settings",
+                                request -> ApiResponse.of(
+                                        Map.of("settings", request.node().settings(request.group()))))
+                        .localOnly(),
+                Route.of("POST", "/v1/groups/{group}/stack/force", GroupHandlers::forceStack)
+                        .fields("protocol", "transport", "security", "settings", "insist", "confirmed")
+                        .localOnly());
     }
 
     private static ApiResponse groups(ApiRequest request) {
@@ -86,7 +165,7 @@ final class GroupHandlers {
         return ApiResponse.of(Map.of(
                 "members",
                 view.members().stream()
-                        .map(member -> GroupJson.member(member, view))
+                        .map(member -> GroupJson.member(member, view, request.group()))
                         .toList()));
     }
 
@@ -94,8 +173,15 @@ final class GroupHandlers {
         Optional<String> id = request.query().text("id").map(GroupHandlers::checked);
         ByteBuffer message = ByteBuffer.wrap(request.bytes());
         Group group = request.group();
+        Delivery level = Delivery.valueOf(request.choice("level", List.of("atomic", "reliable", "broadcast"))
+                .toUpperCase(Locale.ROOT));
+        if (id.isPresent() && level != Delivery.ATOMIC) {
+            throw Query.wrong("id", "requires the level atomic");
+        }
         return ApiResponse.acked(
-                Outcomes.done(request, () -> id.isPresent() ? group.submit(message, id.get()) : group.submit(message))
+                Outcomes.done(
+                                request,
+                                () -> id.isPresent() ? group.submit(message, id.get()) : group.submit(message, level))
                         .value(),
                 Map.of());
     }
@@ -124,17 +210,43 @@ final class GroupHandlers {
     }
 
     private static ApiResponse changeStack(ApiRequest request) throws InterruptedException {
-        ProtocolStack stack = wantedStack(request);
-        Outcome<StackChangeResult> outcome =
-                request.await(Outcome.of(request.changeStack(stack))).orElseThrow(() -> Refusals.late(request));
-        if (outcome instanceof Outcome.Done<StackChangeResult> changed) {
-            Map<String, Object> facts = new LinkedHashMap<>();
-            facts.put("outcome", "changed");
-            facts.put("epoch", changed.value().epoch());
-            facts.put("lastIndex", changed.value().lastIndex());
-            return ApiResponse.of(facts);
+        return ApiResponse.of(facts(await(request, request.changeStack(wantedStack(request)))));
+    }
+
+    private static ApiResponse forceStack(ApiRequest request) throws InterruptedException {
+        Group group = request.group();
+        JsonFields fields = request.fields();
+        if (!fields.flag("confirmed")) {
+            String state = group.state() + (group.stateDetail().isEmpty() ? "" : ": " + group.stateDetail());
+            throw Problem.bad("unconfirmed", FORCE_WARNING + "\ngroup " + group.name() + " is " + state)
+                    .with("confirm", "--yes");
         }
-        throw problem(outcome);
+        ProtocolStack stack = new ProtocolStack(
+                fields.text("protocol"),
+                fields.textIf("transport").orElse(""),
+                fields.textIf("security").orElse(""),
+                fields.texts("settings"));
+        StackChangeResult forced = await(
+                request, request.forceStack(stack, fields.flag("insist") ? Force.EVEN_IF_ORDERING : Force.IF_BLOCKED));
+        Map<String, Object> facts = facts(forced);
+        facts.put("line", Long.toHexString(forced.line()));
+        facts.put("missing", forced.missing());
+        facts.put(
+                "lost",
+                forced.missing().isEmpty()
+                        ? "nothing: all members were reached"
+                        : "entries that only " + String.join(",", forced.missing()) + " had after index "
+                                + forced.lastIndex()
+                                + "; when those members return, they save any that they still have in their divergence files");
+        return ApiResponse.of(facts);
+    }
+
+    private static Map<String, Object> facts(StackChangeResult changed) {
+        Map<String, Object> facts = new LinkedHashMap<>();
+        facts.put("outcome", "changed");
+        facts.put("epoch", changed.epoch());
+        facts.put("lastIndex", changed.lastIndex());
+        return facts;
     }
 
     private static ApiResponse voters(ApiRequest request) {
@@ -152,12 +264,8 @@ final class GroupHandlers {
             remove.add(replace.get(0));
             add.add(replace.get(replace.size() - 1));
         }
-        Outcome<?> outcome =
-                request.await(Outcome.of(request.changeVoters(remove, add))).orElseThrow(() -> Refusals.late(request));
-        if (outcome instanceof Outcome.Done) {
-            return voters(request);
-        }
-        throw problem(outcome);
+        await(request, request.changeVoters(remove, add));
+        return voters(request);
     }
 
     private static ApiResponse versions(ApiRequest request) {
@@ -165,20 +273,19 @@ final class GroupHandlers {
     }
 
     private static ApiResponse raiseVersions(ApiRequest request) throws InterruptedException {
-        Outcome<?> outcome =
-                request.await(Outcome.of(request.raiseVersionLevels())).orElseThrow(() -> Refusals.late(request));
-        if (outcome instanceof Outcome.Done) {
-            return versions(request);
-        }
-        throw problem(outcome);
+        await(request, request.raiseVersionLevels());
+        return versions(request);
     }
 
-    private static Problem problem(Outcome<?> outcome) {
-        if (outcome instanceof Outcome.NotExecuted<?> refused) {
-            return new Problem(Problem.CONFLICT, "rejected", "nothing was changed: " + refused.detail())
+    private static <T> T await(ApiRequest request, CompletableFuture<T> change) throws InterruptedException {
+        Outcome<T> outcome = request.await(Outcome.of(change)).orElseThrow(() -> Refusals.late(request));
+        if (outcome instanceof Outcome.Done<T> done) {
+            return done.value();
+        } else if (outcome instanceof Outcome.NotExecuted<?> refused) {
+            throw new Problem(Problem.CONFLICT, "rejected", "nothing was changed: " + refused.detail())
                     .with("outcome", "rejected")
                     .with("reason", Outcome.Reason.REFUSED);
         }
-        return Refusals.unknown(((Outcome.Unknown<?>) outcome).detail());
+        throw Refusals.unknown(((Outcome.Unknown<?>) outcome).detail());
     }
 }

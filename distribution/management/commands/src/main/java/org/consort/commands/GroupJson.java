@@ -54,7 +54,7 @@ public final class GroupJson {
     }
 
     /** A member, with its rank in a view. */
-    public static Map<String, Object> member(Member member, View view) {
+    public static Map<String, Object> member(Member member, View view, Group group) {
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("name", member.name());
         facts.put("incarnation", Long.toHexString(member.id().incarnation()));
@@ -62,6 +62,7 @@ public final class GroupJson {
         facts.put("rank", view.rankOf(member.id()));
         facts.put("addresses", member.addresses());
         facts.put("properties", member.properties());
+        facts.put("self", member.id().equals(group.self()));
         return facts;
     }
 

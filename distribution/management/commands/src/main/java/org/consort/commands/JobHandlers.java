@@ -27,11 +27,45 @@ final class JobHandlers {
 
     private static final String JOBS = "/v1/groups/{group}/jobs";
     private static final String JOB = JOBS + "/{job}";
-    private static final long LISTED = 100;
-    private static final long MOST_LISTED = 1000;
     private static final int LONGEST_CHARACTER = 4;
 
     private JobHandlers() {}
+
+    static List<Command> commands() {
+        String columns = "job=id state exit=exitCode member attempt submitted command why";
+        return List.of(
+                new Command(
+                                "job list [--limit N]",
+                                "List queued and running jobs, 100 by default",
+                                "GET ~/jobs?limit={--limit}")
+                        .prints("jobs: " + columns),
+                new Command("job history [--limit N]", "List finished jobs", "GET ~/jobs?finished=true&limit={--limit}")
+                        .prints("jobs: " + columns),
+                new Command(
+                                "job submit COMMAND... [--id ID] [--in DIRECTORY] [--env KEY=VALUE]... [--time DURATION] [--cpu DURATION]"
+                                        + " [--memory SIZE] [--keep SIZE] [--member NAME] [--having KEY=VALUE]... [--after JOB]... [--attempts N]",
+                                "Run a program with arguments; a single argument is a line for /bin/sh",
+                                "POST ~/jobs")
+                        .before(JobHandlers::prepareSubmission)
+                        .sends(
+                                "{'command': 'COMMAND', 'shell': 'LINE', 'id': '--id', 'directory': '--in', 'environment': '--env',"
+                                        + " 'timeMillis': '--time', 'cpuSeconds': '--cpu', 'memoryBytes': '--memory', 'outputBytes': '--keep',"
+                                        + " 'member': '--member', 'having': '--having', 'after': '--after', 'attempts': '--attempts'}")
+                        .prints(columns)
+                        .example("'sort names | uniq' --time 10m"),
+                new Command("job show JOB [--wait DURATION]", "Show a job", "GET ~/jobs/{JOB}?waitMillis={--wait}")
+                        .prints(columns + "; place attempts after token started ended"),
+                new Command(
+                                "job wait JOB [--wait DURATION]",
+                                "Wait for a job, and fail unless it succeeds",
+                                "GET ~/jobs/{JOB}?waitMillis={--wait}")
+                        .before(arguments -> arguments.putIfAbsent("--wait", 30_000L))
+                        .prints(columns)
+                        .succeedsIf("state", "SUCCEEDED"),
+                new Command("job output JOB", "Print a job's output", "GET ~/jobs/{JOB}/output")
+                        .prints("= text|base64"),
+                new Command("job cancel JOB", "Cancel a job", "POST ~/jobs/{JOB}/cancel").prints(columns));
+    }
 
     static List<Route> routes() {
         return List.of(
@@ -44,10 +78,7 @@ final class JobHandlers {
 
     private static ApiResponse list(ApiRequest request) throws InterruptedException {
         boolean finished = request.choice("finished", List.of("false", "true")).equals("true");
-        long limit = request.query().number("limit").orElse(LISTED);
-        if (limit < 1 || limit > MOST_LISTED) {
-            throw Query.wrong("limit", "must be from 1 to " + MOST_LISTED);
-        }
+        int limit = request.limit();
         List<Job> jobs = answer(request, new ClientScheduler(request).jobs()).stream()
                 .filter(job -> job.state().isFinal() == finished)
                 .toList();
@@ -61,10 +92,29 @@ final class JobHandlers {
         return ApiResponse.of(facts);
     }
 
+    private static void prepareSubmission(Map<String, Object> arguments) {
+        if (arguments.get("COMMAND") instanceof List<?> words && words.size() == 1) {
+            arguments.remove("COMMAND");
+            arguments.put("LINE", words.get(0));
+        }
+        if (arguments.get("--cpu") instanceof Long millis) {
+            if (millis % 1000 != 0) {
+                throw new IllegalArgumentException("--cpu must be a whole number of seconds");
+            }
+            arguments.put("--cpu", millis / 1000);
+        }
+    }
+
     private static ApiResponse submit(ApiRequest request) throws InterruptedException {
-        JsonFields fields = request.fields();
-        return ApiResponse.of(facts(
-                answer(request, new ClientScheduler(request).submit(request.ask(() -> JobOrder.spec(fields))))));
+        Scheduler scheduler = new ClientScheduler(request);
+        JobSpec spec = request.ask(() -> JobOrder.spec(request.fields()));
+        try {
+            return ApiResponse.of(facts(answer(request, scheduler.submit(spec))));
+        } catch (Problem e) {
+            String advice =
+                    "; to retry safely, repeat it with the id " + spec.id() + ": the job is submitted only once";
+            throw e.response().status() == Problem.UNKNOWN ? e.with("detail", e.getMessage() + advice) : e;
+        }
     }
 
     private static ApiResponse show(ApiRequest request) throws InterruptedException {
@@ -142,6 +192,8 @@ final class JobHandlers {
         facts.put("command", job.spec().command());
         facts.put("place", job.index());
         facts.put("submitted", job.submitted());
+        facts.put("attempts", job.spec().attempts());
+        facts.put("after", job.spec().after());
         job.attempt().ifPresent(last -> {
             facts.put("member", last.member().name());
             facts.put("attempt", last.number());

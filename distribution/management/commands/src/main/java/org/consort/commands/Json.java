@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,6 +31,13 @@ public final class Json {
                     .maxNameLength(LONGEST_NAME)
                     .build())
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
+
+    private static final JsonFactory LENIENT = JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .build())
+            .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
             .build();
 
     private Json() {}
@@ -100,6 +108,22 @@ public final class Json {
      */
     static Object readExactly(byte[] text) {
         return read(text, true);
+    }
+
+    /**
+     * Parses a JSON object from a node or a user's file, with all digits of numbers. Comments are allowed.
+     *
+     * @throws IllegalArgumentException if it is invalid
+     */
+    public static Map<String, Object> parse(String text) {
+        try (JsonParser parser = LENIENT.createParser(text)) {
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
+                throw new IOException("expected an object");
+            }
+            return object(parser, true);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("invalid JSON: " + e.getMessage(), e);
+        }
     }
 
     private static Object read(byte[] text, boolean isExact) {

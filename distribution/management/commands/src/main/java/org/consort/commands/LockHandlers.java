@@ -21,6 +21,26 @@ final class LockHandlers {
 
     private LockHandlers() {}
 
+    static List<Command> commands() {
+
+        return List.of(
+                new Command("lock list", "List held and requested locks", "GET ~/locks")
+                        .prints("locks: lock member held token scopes waitsFor"),
+                new Command(
+                                "lock take TABLE [KEY] [--lease DURATION] [--wait DURATION]",
+                                "Lock a table or a row",
+                                "POST ~/locks")
+                        .sends(
+                                "{'scopes': [{'table': 'TABLE', 'key': 'KEY'}], 'leaseMillis': '--lease', 'waitMillis': '--wait'}")
+                        .prints("lock token"),
+                new Command(
+                                "lock renew LOCK TOKEN [--lease DURATION]",
+                                "Extend a lease",
+                                "PUT ~/locks/{LOCK}?token={TOKEN}")
+                        .sends("{'leaseMillis': '--lease'}"),
+                new Command("lock release LOCK TOKEN", "Release a lock", "DELETE ~/locks/{LOCK}?token={TOKEN}"));
+    }
+
     static List<Route> routes() {
         return List.of(
                 Route.get(LOCKS, LockHandlers::list),

@@ -1,10 +1,14 @@
 package org.consort.commands;
 
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import org.consort.Outcome;
 import org.consort.memory.Memory;
 import org.consort.memory.NumberType;
@@ -16,21 +20,45 @@ import org.consort.memory.Session;
 final class MemoryHandlers {
 
     private static final String REGION = "/v1/groups/{group}/memory/{region}";
-    private static final Map<String, NumberType<?>> TYPES = new LinkedHashMap<>();
-    private static final Map<NumberType<?>, Function<String, ?>> PARSERS = Map.of(
-            NumberType.BYTE, Byte::valueOf,
-            NumberType.SHORT, Short::valueOf,
-            NumberType.INT, Integer::valueOf,
-            NumberType.LONG, Long::valueOf,
-            NumberType.FLOAT, Float::valueOf,
-            NumberType.DOUBLE, Double::valueOf);
-
-    static {
-        TYPES.put(NumberType.LONG.toString(), NumberType.LONG);
-        NumberType.all().forEach(type -> TYPES.put(type.toString(), type));
-    }
+    private static final List<String> TYPES = List.of("long", "byte", "short", "int", "float", "double");
 
     private MemoryHandlers() {}
+
+    static List<Command> commands() {
+        String number = "{'offset': 'OFFSET', 'type': '--type', 'value': '#VALUE'";
+        return List.of(
+                new Command("memory list", "List the regions", "GET ~/memory")
+                        .prints("regions: region=name index size=sizeBytes allocated=allocatedBytes"),
+                new Command("memory create REGION SIZE", "Create a region", "PUT ~/memory/{REGION}")
+                        .sends("{'sizeBytes': 'SIZE'}")
+                        .example("counters 4KiB"),
+                new Command("memory drop REGION [--force]", "Delete a region", "DELETE ~/memory/{REGION}")
+                        .destroys("all bytes of '{REGION}'"),
+                new Command(
+                                "memory read REGION OFFSET [--type TYPE] [--length SIZE] [--local]",
+                                "Read bytes, or a byte, short, int, long (the default), float or double",
+                                "GET ~/memory/{REGION}?offset={OFFSET}&type={--type}&length={--length}&read=local{--local}")
+                        .after(MemoryHandlers::addHexDump)
+                        .prints("value=value|text|base64 index=receipt.index; dump: offset bytes text"),
+                new Command(
+                                "memory write REGION OFFSET VALUE [--type TYPE]",
+                                "Write a number",
+                                "POST ~/memory/{REGION}/put")
+                        .sends(number + "}"),
+                new Command(
+                                "memory swap REGION OFFSET EXPECTED VALUE [--type TYPE]",
+                                "Compare and swap",
+                                "POST ~/memory/{REGION}/cas")
+                        .sends(number + ", 'expected': '#EXPECTED'}")
+                        .prints("swapped before index=receipt.index")
+                        .succeedsIf("swapped", true),
+                new Command(
+                                "memory add REGION OFFSET VALUE [--type TYPE]",
+                                "Add to a number",
+                                "POST ~/memory/{REGION}/add")
+                        .sends(number + "}")
+                        .prints("before index=receipt.index"));
+    }
 
     static List<Route> routes() {
         return List.of(
@@ -42,7 +70,8 @@ final class MemoryHandlers {
                 Route.of("POST", REGION + "/cas", request -> cas(request, request.fields()))
                         .fields("offset", "type", "expected", "value"),
                 Route.of("POST", REGION + "/add", request -> add(request, request.fields()))
-                        .fields("offset", "type", "value"));
+                        .fields("offset", "type", "value"),
+                Route.of("DELETE", REGION, MemoryHandlers::drop).localOnly());
     }
 
     private static ApiResponse regions(ApiRequest request) {
@@ -71,11 +100,33 @@ final class MemoryHandlers {
                 Map.of());
     }
 
+    private static ApiResponse drop(ApiRequest request) throws InterruptedException {
+        Memory memory = request.model(Memory.class);
+        return ApiResponse.acked(
+                Outcomes.done(request, () -> memory.drop(request.variable("region")))
+                        .receipt(),
+                Map.of());
+    }
+
+    private static void addHexDump(Map<String, Object> arguments, Map<String, Object> response) {
+        byte[] bytes = response.get("text") instanceof String text
+                ? text.getBytes(StandardCharsets.UTF_8)
+                : Base64.getDecoder().decode((String) response.getOrDefault("base64", ""));
+        long offset = ((Number) arguments.getOrDefault("OFFSET", 0)).longValue();
+        List<Object> rows = new ArrayList<>();
+        for (int from = 0; from < bytes.length; from += 16) {
+            byte[] row = Arrays.copyOfRange(bytes, from, Math.min(from + 16, bytes.length));
+            String printable = new String(row, StandardCharsets.ISO_8859_1).replaceAll("[^!-~]", ".");
+            rows.add(Map.of("offset", offset + from, "bytes", HexFormat.of().formatHex(row), "text", printable));
+        }
+        response.put("dump", rows);
+    }
+
     private static ApiResponse get(ApiRequest request) throws InterruptedException {
         long offset = request.query().number("offset").orElseThrow(() -> Query.missing("offset"));
         Optional<Long> length = request.query().number("length");
         if (length.isEmpty()) {
-            return number(request, type(request.choice("type", List.copyOf(TYPES.keySet()))), offset);
+            return number(request, type(request.choice("type", TYPES)), offset);
         }
         Region region = region(request);
         int bytes = (int) Math.max(0, Math.min(length.get(), Integer.MAX_VALUE));
@@ -162,11 +213,10 @@ final class MemoryHandlers {
     }
 
     private static NumberType<?> type(String name) {
-        NumberType<?> type = TYPES.get(name);
-        if (type == null) {
-            throw Problem.bad("wrong-value", "unknown type '" + name + "': expected one of " + TYPES.keySet());
-        }
-        return type;
+        return NumberType.all().stream()
+                .filter(type -> type.toString().equals(name))
+                .findFirst()
+                .orElseThrow(() -> Problem.bad("wrong-value", "unknown type '" + name + "': expected one of " + TYPES));
     }
 
     /** A number, as a JSON number or as a string, since some languages lose digits of large numbers. */
@@ -175,7 +225,15 @@ final class MemoryHandlers {
         String text =
                 String.valueOf(fields.any(name).orElseThrow(() -> fields.wrong(name, "is missing: expected a number")));
         try {
-            return (T) java.util.Objects.requireNonNull(PARSERS.get(type)).apply(text);
+            Object value = switch (type.toString()) {
+                case "byte" -> Byte.valueOf(text);
+                case "short" -> Short.valueOf(text);
+                case "int" -> Integer.valueOf(text);
+                case "long" -> Long.valueOf(text);
+                case "float" -> Float.valueOf(text);
+                default -> Double.valueOf(text);
+            };
+            return (T) value;
         } catch (NumberFormatException e) {
             throw fields.wrong(name, "is '" + text + "', which is not a valid " + type);
         }

@@ -1,16 +1,24 @@
 package org.consort.commands;
 
+import java.io.IOException;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.Dictionary;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consort.Group;
 import org.consort.Registration;
 import org.consort.feature.FeatureReader;
 import org.consort.scheduler.Scheduler;
 import org.consort.spi.NameSuggestions;
+import org.consort.spi.Settings;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.service.cm.Configuration;
+import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
@@ -28,6 +36,9 @@ public final class NodeServices {
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     private volatile @Nullable FeatureReader featureReader;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    private volatile @Nullable ConfigurationAdmin configurations;
 
     /** Adds a group, and begins to record its history. That has no messages, so it costs nothing while the group is stable. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -77,7 +88,7 @@ public final class NodeServices {
      *
      * @throws Problem if there is none; its text suggests the nearest name
      */
-    Group group(String name) {
+    public Group group(String name) {
         return groups.keySet().stream()
                 .filter(group -> group.name().equals(name))
                 .findFirst()
@@ -118,5 +129,25 @@ public final class NodeServices {
                             + "' (and 'slots = 0' to run no jobs here). It is available while the node is in the group");
         }
         return found;
+    }
+
+    /** The configured settings of a group. */
+    Map<String, Object> settings(Group group) {
+        Map<String, Object> settings = new TreeMap<>();
+        try {
+            ConfigurationAdmin admin = configurations;
+            Configuration[] all =
+                    admin == null ? null : admin.listConfigurations("(service.factoryPid=org.consort.group)");
+            for (Configuration each : all == null ? new Configuration[0] : all) {
+                Dictionary<String, Object> properties = each.getProperties();
+                if (group.name().equals(String.valueOf(properties.get("name")).trim())) {
+                    Collections.list(properties.keys()).forEach(key -> settings.put(key, properties.get(key)));
+                }
+            }
+        } catch (IOException | InvalidSyntaxException e) {
+            throw new IllegalStateException("cannot list configurations: " + e.getMessage(), e);
+        }
+        settings.keySet().removeIf(Settings::isContainerKey);
+        return settings;
     }
 }

@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.consort.spi.Role;
 
 /**
- * An operation of the HTTP API.
+ * An operation of a node.
  *
  * @param method of HTTP
  * @param path with variables in braces: {@code /v1/groups/{group}/view}
@@ -15,10 +15,18 @@ import org.consort.spi.Role;
  * @param fields names that the JSON object in the body may have; without any, the body is not parsed as JSON
  * @param role that a client with a token needs
  * @param load on this node
+ * @param isLocalOnly whether HTTP refuses it
  * @param handler that answers
  */
 public record Route(
-        String method, String path, List<String> query, List<String> fields, Role role, Load load, Handler handler) {
+        String method,
+        String path,
+        List<String> query,
+        List<String> fields,
+        Role role,
+        Load load,
+        boolean isLocalOnly,
+        Handler handler) {
 
     /** For how long a request needs a thread. */
     public enum Load {
@@ -44,27 +52,32 @@ public record Route(
     }
 
     static Route of(String method, String path, Handler handler) {
-        return new Route(method, path, List.of(), List.of(), Role.OPERATE, Load.GROUP, handler);
+        return new Route(method, path, List.of(), List.of(), Role.OPERATE, Load.GROUP, false, handler);
     }
 
     /** Returns this route with these query parameters. */
     public Route query(String... names) {
-        return new Route(method, path, List.of(names), fields, role, load, handler);
+        return new Route(method, path, List.of(names), fields, role, load, isLocalOnly, handler);
     }
 
     /** Returns this route with these fields in its body. */
     Route fields(String... names) {
-        return new Route(method, path, query, List.of(names), role, load, handler);
+        return new Route(method, path, query, List.of(names), role, load, isLocalOnly, handler);
     }
 
     /** Returns this route for this role. Without one, a route that changes something is for operators. */
     public Route role(Role other) {
-        return new Route(method, path, query, fields, other, load, handler);
+        return new Route(method, path, query, fields, other, load, isLocalOnly, handler);
     }
 
     /** Returns this route with this load. */
     public Route load(Load other) {
-        return new Route(method, path, query, fields, role, other, handler);
+        return new Route(method, path, query, fields, role, other, isLocalOnly, handler);
+    }
+
+    /** Returns this route for only the shell and the admin socket. It is then not part of {@code docs/openapi.yaml}. */
+    Route localOnly() {
+        return new Route(method, path, query, fields, role, load, true, handler);
     }
 
     /** The values of the variables in a path; empty if the path does not match. */

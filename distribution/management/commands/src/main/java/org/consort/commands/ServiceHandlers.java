@@ -27,12 +27,23 @@ final class ServiceHandlers {
 
     private ServiceHandlers() {}
 
+    static List<Command> commands() {
+        String columns = "services: service=name replication=algorithm replicas inactive calls mismatches detail";
+        return List.of(
+                new Command("service list", "List the replicated services", "GET ~/services").prints(columns),
+                new Command("service remove NAME [--force]", "Delete a service's state", "DELETE ~/services/{NAME}")
+                        .destroys("the state of '{NAME}'")
+                        .prints(columns));
+    }
+
     static List<Route> routes() {
         return List.of(
                 Route.get(SERVICES, ServiceHandlers::list).load(Route.Load.LOCAL),
                 Route.get(SERVICES + "/{service}", ServiceHandlers::describe),
                 Route.of("POST", SERVICES + "/{service}/{method}", ServiceHandlers::call)
-                        .query("id"));
+                        .query("id"),
+                Route.of("DELETE", SERVICES + "/{service}", ServiceHandlers::remove)
+                        .localOnly());
     }
 
     private static ApiResponse list(ApiRequest request) {
@@ -54,7 +65,23 @@ final class ServiceHandlers {
                         .filter(replica -> replica.role() == ServiceInfo.Role.READY)
                         .map(replica -> replica.member().name())
                         .toList());
+        facts.put(
+                "inactive",
+                info.replicas().stream()
+                        .filter(replica -> replica.role() != ServiceInfo.Role.READY)
+                        .map(replica -> replica.member().name() + ":" + replica.role())
+                        .toList());
+        facts.put("calls", info.calls());
+        facts.put("mismatches", info.mismatches());
+        facts.put("detail", info.detail());
         return facts;
+    }
+
+    private static ApiResponse remove(ApiRequest request) throws InterruptedException {
+        Services services = request.model(Services.class);
+        Outcomes.done(
+                request, () -> services.remove(request.variable("service")).thenApply(removed -> true));
+        return list(request);
     }
 
     private static ServiceInvoker invoker(ApiRequest request) {

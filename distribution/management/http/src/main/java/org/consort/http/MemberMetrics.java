@@ -30,8 +30,7 @@ final class MemberMetrics {
                 .orElse("");
         return view.members().stream()
                 .map(member -> {
-                    Map<String, Object> facts = GroupJson.member(member, view);
-                    facts.put("self", member.id().equals(group.self()));
+                    Map<String, Object> facts = GroupJson.member(member, view, group);
                     facts.put("role", leader.equals(member.name()) ? role(group) : "member");
                     putOwn(facts, member, statistics);
                     return facts;

@@ -19,6 +19,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consort.Outcome;
+import org.consort.Receipt;
 import org.consort.commands.ApiResponse;
 import org.consort.commands.NodeServices;
 import org.consort.commands.Problem;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Crosses every operation of {@code docs/openapi.yaml} with every kind of client, and with every kind of table that it can name. */
 class AccessMatrixTest {
@@ -196,6 +198,24 @@ class AccessMatrixTest {
                         what);
                 assertTrue(isUntouched || rule.admits(client, table), what);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "POST ~/stack/force",
+                "GET ~/settings",
+                "DELETE ~/tables/t",
+                "DELETE ~/memory/m",
+                "DELETE ~/services/s"
+            })
+    void no_client_is_admitted_to_a_local_route(String request) throws InterruptedException {
+        for (Client client : Client.values()) {
+            assertEquals(
+                    Problem.FORBIDDEN,
+                    send(client, Rule.of("NOBODY " + request), "", new LockHandle(1, Receipt.NONE))
+                            .status());
         }
     }
 

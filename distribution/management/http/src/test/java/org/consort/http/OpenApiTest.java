@@ -83,7 +83,9 @@ class OpenApiTest {
 
     private Map<String, Set<String>> known(java.util.function.Function<Route, List<String>> what) {
         Map<String, Set<String>> known = new TreeMap<>();
-        routes.forEach(route -> known.put(route.method() + " " + route.path(), new TreeSet<>(what.apply(route))));
+        routes.stream()
+                .filter(route -> !route.isLocalOnly())
+                .forEach(route -> known.put(route.method() + " " + route.path(), new TreeSet<>(what.apply(route))));
         return known;
     }
 

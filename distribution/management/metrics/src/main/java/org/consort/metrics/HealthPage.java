@@ -1,23 +1,21 @@
 package org.consort.metrics;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.consort.commands.Json;
 
 /** Answers probes: 200 if there are no faults, else 503 with the reasons as JSON. */
 final class HealthPage extends HttpServlet {
 
     private static final long serialVersionUID = 1L;
-    private static final JsonFactory JSON = new JsonFactory();
 
     private static final long FRESH_NANOS = 500_000_000;
 
@@ -63,21 +61,14 @@ final class HealthPage extends HttpServlet {
 
     private static void send(HttpServletResponse response, int status, String word, List<String> reasons)
             throws IOException {
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
-        try (JsonGenerator json = JSON.createGenerator(body)) {
-            json.writeStartObject();
-            json.writeStringField("status", word);
-            json.writeArrayFieldStart("reasons");
-            for (String reason : reasons) {
-                json.writeString(reason);
-            }
-            json.writeEndArray();
-            json.writeEndObject();
-        }
+        Map<String, Object> facts = new LinkedHashMap<>();
+        facts.put("status", word);
+        facts.put("reasons", reasons);
+        byte[] body = Json.write(facts);
         response.setStatus(status);
         response.setContentType("application/json");
         response.setHeader("Cache-Control", "no-store");
-        response.setContentLength(body.size());
-        response.getOutputStream().write(body.toByteArray());
+        response.setContentLength(body.length);
+        response.getOutputStream().write(body);
     }
 }

@@ -8,40 +8,25 @@ import java.net.URI;
 import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.consort.commands.Endpoint;
 
 /**
  * A blocking client for the HTTP API of one node. It does not use {@code java.net.http}, which would add a second to the start of a process that
  * sends a single request.
  */
-public final class ApiClient {
+public final class ApiClient implements Endpoint {
 
     private static final int MOST_PORT = 65_535;
-    static final int CONNECT_MILLIS = 5_000;
+    private static final int CONNECT_MILLIS = 5_000;
 
     private static final String DEFAULT_PORT = ":7880";
-    private static final int FIRST_FAILURE = 300;
 
     private final String root;
     private final Optional<String> token;
-    /** The file that the token is from, if only its owner may get the token. */
-    private final Optional<Path> localTokens;
-
-    /**
-     * The response of a node.
-     *
-     * @param status of HTTP
-     * @param text the body
-     */
-    public record Answer(int status, String text) {
-        /** Whether the request succeeded. */
-        public boolean isGood() {
-            return status < FIRST_FAILURE;
-        }
-    }
-
     /** A client without a token. */
     public ApiClient(String address) {
         this(address, Optional.empty());
@@ -49,20 +34,11 @@ public final class ApiClient {
 
     /** A client with a token. An address is {@code HOST}, {@code HOST:PORT}, or the URL of a proxy, {@code https://…}. */
     public ApiClient(String address, Optional<String> token) {
-        this(address, token, Optional.empty());
-    }
 
-    private ApiClient(String address, Optional<String> token, Optional<Path> localTokens) {
         boolean whole = address.contains("://");
         boolean hasPort = address.matches(".*:\\d+") && !address.matches("[^\\[]*:[^\\]]*:.*");
         this.root = whole ? address.replaceAll("/+$", "") : "http://" + address + (hasPort ? "" : DEFAULT_PORT);
         this.token = token;
-        this.localTokens = localTokens;
-    }
-
-    /** A client for a node of this machine. It sends the token only to processes of root and of the file's owner. */
-    static ApiClient local(String address, Path tokens) throws IOException {
-        return new ApiClient(address, token(tokens), Optional.of(tokens));
     }
 
     /**
@@ -96,47 +72,33 @@ public final class ApiClient {
         return root + "/";
     }
 
-    /**
-     * Sends a request once. It is never repeated automatically, because the node may have carried it out.
-     *
-     * @throws IOException if no answer came
-     */
-    public Answer send(String method, String path, Optional<byte[]> body) throws IOException {
-        return send(new Request(method, path, body, Optional.empty()));
+    @Override
+    public String toString() {
+        return root();
     }
 
-    /**
-     * Sends a request once, and passes on the lines of a successful response as they arrive. The answer then has no text.
-     *
-     * @throws IOException if no answer came, or if it broke off
-     */
-    public Answer follow(String method, String path, Optional<byte[]> body, Consumer<String> lines) throws IOException {
-        return send(new Request(method, path, body, Optional.of(lines)));
-    }
-
-    private Answer send(Request request) throws IOException {
-        URI address = URI.create(root + request.path());
+    @Override
+    public int send(Request request, Consumer<String> lines) throws IOException {
+        URI address = URI.create(root + request.target());
         if (address.getAuthority() == null || address.getAuthority().startsWith(":")) {
             throw new IOException("the address has no host: use HOST:PORT");
         }
         if (address.getPort() > MOST_PORT) {
             throw new IOException("invalid port " + address.getPort());
         }
-        if (localTokens.isPresent()) {
-            return new LocalRequest(request, address, token.orElseThrow()).send(localTokens.get());
-        }
+
         URLConnection opened = address.toURL().openConnection();
         if (!(opened instanceof HttpURLConnection connection)) {
             throw new IOException("'" + root + "' is not an HTTP address");
         }
-        return send(request, connection);
-    }
-
-    private Answer send(Request request, HttpURLConnection connection) throws IOException {
+        // A node answers within 30 s by default, but is silent while it downloads a bundle.
+        Duration timeout = request.isStreamed()
+                ? Duration.ofMinutes(10)
+                : request.timeout().orElse(Duration.ofMinutes(1));
         Optional<byte[]> body = request.body();
         connection.setRequestMethod(request.method());
         connection.setConnectTimeout(CONNECT_MILLIS);
-        connection.setReadTimeout(request.timeoutMillis());
+        connection.setReadTimeout((int) Math.min(Integer.MAX_VALUE, timeout.toMillis() + 1));
         connection.setInstanceFollowRedirects(false);
         token.ifPresent(shown -> connection.setRequestProperty("Authorization", "Bearer " + shown));
         if (body.isPresent()) {
@@ -149,12 +111,14 @@ public final class ApiClient {
             }
         }
         int status = connection.getResponseCode();
-        InputStream in = status < FIRST_FAILURE + 100 ? connection.getInputStream() : connection.getErrorStream();
-        if (in == null) {
-            return new Answer(status, "");
+        try (InputStream in = status < HttpURLConnection.HTTP_BAD_REQUEST
+                        ? connection.getInputStream()
+                        : connection.getErrorStream();
+                OutputStream out = Endpoint.splitLines(lines)) {
+            if (in != null) {
+                in.transferTo(out);
+            }
         }
-        try (in) {
-            return request.read(status, in);
-        }
+        return status;
     }
 }

@@ -1,58 +1,153 @@
 package org.consort.launcher.client;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
-/** Finds the process of a container by its home. */
+/** Starts and finds the process of a container. */
 public final class ContainerProcess {
+
+    /**
+     * The JVM compiles later than by default, and optimises much later: this shortens a start by a third, and delays the compilation of hot code by
+     * a second. Other members wait for one that collects garbage, so the pauses have to be short.
+     */
+    private static final String JVM_OPTIONS = """
+        -Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off -XX:MaxGCPauseMillis=50
+        -XX:CompileThresholdScaling=6 -XX:Tier4InvocationThreshold=10000 -XX:Tier4MinInvocationThreshold=2500
+        -XX:Tier4CompileThreshold=20000 -XX:Tier4BackEdgeThreshold=200000""";
+
+    private static final String HOME_OPTION = "-Dconsort.home=";
 
     private ContainerProcess() {}
 
+    /** The command that runs a container, whose working directory must be its home. {@code CONSORT_OPTS} overrides the JVM options. */
+    public static List<String> command(Path base, Path home, List<String> jvmOptions) {
+        List<String> command = new ArrayList<>();
+        if (!"UTF-8".equals(System.getProperty("native.encoding"))) {
+            // The arguments of a job are UTF-8, whatever the locale of the user who starts the container.
+            command.addAll(words("env LC_ALL=C.UTF-8"));
+        }
+        command.add(System.getProperty("java.home") + "/bin/java");
+        command.addAll(words(JVM_OPTIONS));
+        if (Runtime.version().feature() >= 24) {
+            // These versions warn about methods that Netty uses.
+            command.addAll(words("--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"));
+        }
+        if (Files.isReadable(classArchive(base))) {
+            command.add("-XX:SharedArchiveFile=" + classArchive(base));
+        }
+        command.addAll(jvmOptions);
+        command.addAll(userOptions());
+        command.addAll(
+                List.of("-Dconsort.base=" + base, HOME_OPTION + home, "-jar", base + "/lib/consort-launcher.jar"));
+        return command;
+    }
+
+    /** The JVM options in {@code CONSORT_OPTS}. */
+    public static List<String> userOptions() {
+        return words(System.getenv().getOrDefault("CONSORT_OPTS", ""));
+    }
+
+    private static List<String> words(String text) {
+        return text.isBlank() ? List.of() : List.of(text.strip().split("\\s+"));
+    }
+
+    /** The archive of loaded classes for this build of Java, which {@code consort prepare} creates. */
+    public static Path classArchive(Path base) {
+        String build = System.getProperty("java.vm.vendor") + System.getProperty("java.vm.version");
+        return base.resolve("lib/classes-" + Integer.toUnsignedString(build.hashCode()) + ".jsa");
+    }
+
+    /** Starts a container in its own session, so that it outlives this terminal. Returns its process ID. */
+    public static long start(Path base, Path home, List<String> jvmOptions) throws IOException {
+        // Through a shell, because a JVM that has a child takes 0.3 s longer to exit.
+        List<String> command = new ArrayList<>(List.of("sh", "-c", """
+        rm -f run/shell.sock
+        [ ! -f log/console.log ] || mv -f log/console.log log/console.1.log
+        CONSORT_BACKGROUND=yes nohup $(command -v setsid) "$@" >log/console.log 2>&1 </dev/null &
+        echo $! >run/consort.pid
+        echo $!""", "consort"));
+        command.addAll(command(base, home, jvmOptions));
+        ProcessBuilder shell =
+                new ProcessBuilder(command).directory(home.toFile()).redirectError(ProcessBuilder.Redirect.INHERIT);
+        shell.environment().put("CONSORT_HOME", home.toString());
+        try (BufferedReader output = shell.start().inputReader()) {
+            return Long.parseLong(output.readLine());
+        }
+    }
+
+    /** The last lines that a container in the background has printed. */
+    public static String lastOutput(Path home) throws IOException {
+        Path file = home.resolve("log/console.log");
+        List<String> lines = Files.exists(file) ? TextFile.read(file).lines().toList() : List.of();
+        return "last lines of " + file + ":\n"
+                + String.join("\n", lines.subList(Math.max(0, lines.size() - 12), lines.size()));
+    }
+
+    /** Whether this user can't reach the container's process ID and its admin socket. */
+    public static boolean isForeign(Path home) {
+        return Files.isDirectory(home.resolve("run")) && !Files.isExecutable(home.resolve("run"));
+    }
+
     /** Returns the container that runs in this home, or empty if there is none. */
     public static Optional<ProcessHandle> in(Path home) throws IOException {
-        Path file = home.resolve("run/consort.pid");
-        if (!Files.isReadable(file)) {
-            return Optional.empty();
+        if (isForeign(home)) {
+            throw new IOException(home + " belongs to another user: only its owner can reach the container");
         }
-        String pid = Files.readString(file).trim();
+        Path file = home.resolve("run/consort.pid");
+        String pid = Files.isReadable(file) ? Files.readString(file).trim() : "";
         return pid.matches("\\d{1,18}")
                 ? ProcessHandle.of(Long.parseLong(pid))
-                        .filter(ContainerProcess::isContainer)
-                        .filter(process -> worksIn(home, process))
+                        .filter(process -> isAlive(process.pid()) && isContainer(process, home))
                 : Optional.empty();
     }
 
-    /** The pid may belong to another process by now. Where the system does not reveal the command of a process, the pid file is trusted. */
-    private static boolean isContainer(ProcessHandle process) {
-        return process.isAlive()
-                && !isZombie(process)
-                && process.info()
-                        .commandLine()
-                        .map(line -> line.contains("consort-launcher") || line.contains("bin/consort run"))
-                        .orElse(true);
-    }
-
-    /** The working directory of a container is its home. Where the system does not reveal it, the pid file is trusted. */
-    private static boolean worksIn(Path home, ProcessHandle process) {
+    /** The ID may belong to another process by now. Where the system does not reveal the command of a process, the pid file is trusted. */
+    private static boolean isContainer(ProcessHandle process, Path home) {
+        String expected = HOME_OPTION + home + " ";
+        // The JDK truncates long commands.
+        String command = readProc(process.pid(), "cmdline")
+                .or(() -> process.info().commandLine())
+                .orElse(expected)
+                .replace('\0', ' ');
         try {
-            return Files.isSameFile(home, Path.of("/proc/" + process.pid() + "/cwd"));
+            return command.contains(HOME_OPTION) && Files.isSameFile(home, Path.of("/proc/" + process.pid() + "/cwd"));
         } catch (IOException e) {
-            return true;
+            return command.contains(expected);
         }
     }
 
-    /**
-     * Whether it is a zombie: it has ended, but its parent has not collected its exit status. In a Linux container
-     * without an init process, nobody may ever do that.
-     */
-    private static boolean isZombie(ProcessHandle process) {
+    /** A zombie counts as ended. In a Linux container without an init process, nobody may ever collect its exit status. */
+    public static boolean isAlive(long pid) {
+        return !readProc(pid, "status").orElse("").contains("\nState:\tZ")
+                && ProcessHandle.of(pid).isPresent();
+    }
+
+    /** Waits at most this long for a condition, and returns whether it holds. */
+    public static boolean await(Duration timeout, BooleanSupplier condition) {
+        long began = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - began > timeout.toNanos()) {
+                return false;
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(25));
+        }
+        return true;
+    }
+
+    private static Optional<String> readProc(long pid, String name) {
         try {
-            return Files.readString(Path.of("/proc/" + process.pid() + "/status"))
-                    .contains("\nState:\tZ");
+            return Optional.of(TextFile.read(Path.of("/proc/" + pid, name)));
         } catch (IOException e) {
-            return false;
+            return Optional.empty();
         }
     }
 }

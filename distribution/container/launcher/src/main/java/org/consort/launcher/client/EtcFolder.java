@@ -66,7 +66,7 @@ public record EtcFolder(Path home) {
         List<String> lines =
                 new ArrayList<>(Files.exists(file) ? TextFile.read(file).lines().toList() : List.of());
         values.forEach((key, value) -> {
-            Pattern own = Pattern.compile("^#? *" + Pattern.quote(key) + " *=.*");
+            Pattern own = Pattern.compile("^#* *" + Pattern.quote(key) + " *=.*");
             int at = 0;
             while (at < lines.size() && !own.matcher(lines.get(at)).matches()) {
                 at++;
@@ -79,7 +79,7 @@ public record EtcFolder(Path home) {
         Files.write(file, lines);
     }
 
-    /** A client for the HTTP API; empty if none is configured in this home. */
+    /** A client for the HTTP API; empty if none is configured. It sends no token, because another user may have taken the port. */
     public Optional<ApiClient> api() throws IOException {
         Map<String, String> http = read("org.consort.http");
         if (!Files.exists(file("org.consort.http"))) {
@@ -91,14 +91,7 @@ public record EtcFolder(Path home) {
         }
         String port = http.getOrDefault("port", "7880");
         String address = (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
-        String credentials = http.getOrDefault("credentials", "");
-        // Operations that run programs require a token even where the others do not. A user who can't read the node's
-        // token file can still use the others.
-        Path tokens = home.resolve(credentials.isEmpty() ? "data/http-tokens" : credentials);
-        if (credentials.isEmpty() && !Files.isReadable(tokens)) {
-            return Optional.of(new ApiClient(address));
-        }
-        return Optional.of(ApiClient.local(address, tokens));
+        return Optional.of(new ApiClient(address));
     }
 
     private Path file(String pid) {

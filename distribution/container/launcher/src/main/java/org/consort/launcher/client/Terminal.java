@@ -1,70 +1,99 @@
 package org.consort.launcher.client;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.jline.reader.Candidate;
+import org.jline.reader.EndOfFileException;
+import org.jline.reader.LineReader;
+import org.jline.reader.LineReaderBuilder;
+import org.jline.reader.ParsedLine;
+import org.jline.reader.UserInterruptException;
+import org.jline.terminal.Attributes;
+import org.jline.terminal.Terminal.Signal;
+import org.jline.terminal.TerminalBuilder;
+import org.jline.utils.NonBlockingReader;
 
-/** The terminal at which this process was started, configured by the system's {@code stty}. Its settings are restored when the process ends. */
+/** The user's terminal, with JLine's line editing. JLine restores its settings when the process exits. */
 public final class Terminal {
 
-    private static final int USUAL_COLUMNS = 80;
+    private final org.jline.terminal.Terminal terminal;
+    private final LineReader reader;
+    private List<String> completions = List.of();
 
-    private final String usual;
-
-    private Terminal(String usual) {
-        this.usual = usual;
-        Runtime.getRuntime().addShutdownHook(new Thread(this::restore, "consort-terminal"));
+    private Terminal() throws IOException {
+        // This provider runs stty, and needs no native library.
+        terminal = TerminalBuilder.builder()
+                .system(true)
+                .provider("exec")
+                .dumb(true)
+                .build();
+        terminal.handle(Signal.INT, signal -> Runtime.getRuntime().exit(130));
+        reader = LineReaderBuilder.builder()
+                .terminal(terminal)
+                .completer((unused, line, candidates) -> complete(line, candidates))
+                .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
+                .option(LineReader.Option.HISTORY_TIMESTAMPED, false)
+                .option(LineReader.Option.BRACKETED_PASTE, false)
+                .option(LineReader.Option.INSERT_TAB, false)
+                .build();
     }
 
-    /** Returns the terminal; empty if the output does not go to one, or if it supports nothing but printing. */
-    public static Optional<Terminal> find() {
-        String usual = System.console() == null || "dumb".equals(System.getenv("TERM")) ? "" : stty("-g");
-        return usual.isEmpty() ? Optional.empty() : Optional.of(new Terminal(usual));
-    }
-
-    /** Delivers each key when it is pressed, including control keys, without echo. */
-    public void giveKeys() {
-        stty("-icanon", "-echo", "-isig", "min", "1");
-    }
-
-    /**
-     * Makes a read of {@code System.in} return the end of the input after a second without a key. It can be read again
-     * afterwards. Ctrl-C still ends the process.
-     */
-    public void giveKeysOfOneSecond() {
-        stty("-icanon", "-echo", "min", "0", "time", "10");
-    }
-
-    /** Restores the original settings. */
-    public void restore() {
-        stty(usual);
+    /** Returns the terminal; empty if the input or the output is redirected, or if it supports nothing but printing. */
+    public static Optional<Terminal> find() throws IOException {
+        return System.console() == null
+                ? Optional.empty()
+                : Optional.of(new Terminal())
+                        .filter(found -> !found.terminal.getType().startsWith("dumb"));
     }
 
     /** The width, in characters. */
     public int columns() {
-        String[] size = stty("size").split(" ");
-        return size.length == 2 && size[1].matches("[1-9][0-9]{0,3}") ? Integer.parseInt(size[1]) : USUAL_COLUMNS;
+        int columns = terminal.getWidth();
+        return columns > 0 ? columns : 80;
     }
 
-    /** Runs {@code stty} and returns its output; empty if there is no terminal, or no such program. */
-    private static String stty(String... words) {
-        List<String> command = new ArrayList<>(List.of("stty"));
-        command.addAll(List.of(words));
+    /** Sets the history file, and the completions: the words with which a line can begin, and options as {@code verb --option}. */
+    void configure(List<String> words, Path history) {
+        completions = words;
+        reader.setVariable(LineReader.HISTORY_FILE, history);
+    }
+
+    private void complete(ParsedLine line, List<Candidate> candidates) {
+        boolean isOption = line.word().startsWith("-");
+        List<String> before = line.words().subList(0, isOption ? 1 : line.wordIndex());
+        completions.stream()
+                .map(each -> List.of(each.split(" ")))
+                .filter(words -> words.size() > before.size()
+                        && words.subList(0, before.size()).equals(before))
+                .map(words -> words.get(before.size()))
+                .filter(word -> word.startsWith("-") == isOption)
+                .distinct()
+                .forEach(word -> candidates.add(new Candidate(word)));
+    }
+
+    /** Reads the next command or, if there is a question, its answer. Returns empty at the end of the input. */
+    Optional<String> readLine(String question) {
+        reader.setVariable(LineReader.DISABLE_HISTORY, !question.isEmpty());
         try {
-            Process process = new ProcessBuilder(command)
-                    .redirectInput(ProcessBuilder.Redirect.INHERIT)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
-            return process.waitFor() == 0 ? said : "";
-        } catch (IOException e) {
-            // Without it, lines are read without editing.
-            return "";
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return "";
+            return Optional.of(reader.readLine(question.isEmpty() ? "consort> " : question));
+        } catch (UserInterruptException e) {
+            return Optional.of("");
+        } catch (EndOfFileException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Runs a task every second, until a key is pressed. */
+    void repeatUntilKey(Runnable task) throws IOException {
+        Attributes saved = terminal.enterRawMode();
+        try {
+            while (terminal.reader().read(1000) == NonBlockingReader.READ_EXPIRED) {
+                task.run();
+            }
+        } finally {
+            terminal.setAttributes(saved);
         }
     }
 }

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.consort.commands.CommandException;
 
 /** Implements {@code --watch}: repeats a command every second and shows its latest output, until a key is pressed. */
 public final class WatchOption {
@@ -20,16 +21,16 @@ public final class WatchOption {
     private static final String NO_MORE_BELOW = "\u001b[J";
 
     /** A command that prints its output and returns an exit code. */
-    public interface Question {
+    public interface Task {
         /** Runs the command once. */
-        int ask() throws IOException;
+        int run() throws IOException;
     }
 
-    private final Question question;
-    private String answer = "";
+    private final Task task;
+    private String output = "";
 
-    private WatchOption(Question question) {
-        this.question = question;
+    private WatchOption(Task task) {
+        this.task = task;
     }
 
     /**
@@ -46,56 +47,53 @@ public final class WatchOption {
      *
      * @return the exit code of the first run
      */
-    public static int until(Optional<Terminal> terminal, Question question) throws IOException {
-        WatchOption watch = new WatchOption(question);
-        int code = watch.look();
+    public static int until(Optional<Terminal> terminal, Task task) throws IOException {
+        WatchOption watch = new WatchOption(task);
+        int code = watch.refresh();
         if (code != 0 || terminal.isEmpty()) {
-            System.out.print(watch.answer);
+            System.out.print(watch.output);
             while (code == 0 && !System.out.checkError()) {
                 LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
-                watch.look();
-                System.out.print(watch.answer);
+                watch.refresh();
+                System.out.print(watch.output);
             }
             return code;
         }
-        terminal.get().giveKeysOfOneSecond();
-        try {
-            System.out.print(CLEAR);
+        System.out.print(CLEAR);
+        watch.draw();
+        terminal.get().repeatUntilKey(() -> {
+            watch.refresh();
             watch.draw();
-            while (System.in.read() < 0) {
-                watch.look();
-                watch.draw();
-            }
-        } finally {
-            terminal.get().restore();
-        }
+        });
         return code;
     }
 
     /** An error may be gone a second later, so it is shown like any other output. */
-    private int look() {
+    private int refresh() {
         PrintStream out = System.out;
         PrintStream errors = System.err;
-        ByteArrayOutputStream said = new ByteArrayOutputStream();
-        PrintStream both = new PrintStream(said, true, StandardCharsets.UTF_8);
+        ByteArrayOutputStream captured = new ByteArrayOutputStream();
+        PrintStream both = new PrintStream(captured, true, StandardCharsets.UTF_8);
         System.setOut(both);
         System.setErr(both);
         int code = 1;
         try {
-            code = question.ask();
+            code = task.run();
+        } catch (CommandException e) {
+            code = e.report(both);
         } catch (IOException e) {
             both.println("consort: " + e.getMessage());
         } finally {
             System.setOut(out);
             System.setErr(errors);
         }
-        answer = said.toString(StandardCharsets.UTF_8);
+        output = captured.toString(StandardCharsets.UTF_8);
         return code;
     }
 
     /** Overwrites the previous output. Clearing the screen between two would flicker. */
     private void draw() {
-        System.out.print(TOP + answer.replace("\n", NO_MORE_IN_LINE + "\n") + NO_MORE_BELOW);
+        System.out.print(TOP + output.replace("\n", NO_MORE_IN_LINE + "\n") + NO_MORE_BELOW);
         System.out.flush();
     }
 }

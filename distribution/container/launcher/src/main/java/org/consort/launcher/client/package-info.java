@@ -1,6 +1,3 @@
-/**
- * Access to a node from outside its process: the files of its home, and its HTTP API. Read {@link ApiClient} first. Each call runs on its caller's
- * thread. The start of a container does not use this package.
- */
+/** Access to a node from outside: its home, its process, its admin socket and its HTTP API. Each call runs on its caller's thread. */
 @org.jspecify.annotations.NullMarked
 package org.consort.launcher.client;

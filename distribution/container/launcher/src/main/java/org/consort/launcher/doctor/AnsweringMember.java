@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.consort.MemberId;
 import org.consort.launcher.client.ApiClient;
-import org.consort.launcher.client.JsonText;
 
 /**
  * A member that has answered. If its HTTP API is at the port that {@code consort create} assigns, that has the member's
@@ -75,11 +74,10 @@ record AnsweringMember(MemberId id, String address) {
     private Optional<Finding> findDuplicateName(CheckedNode node, CheckedNode.Group group) {
         List<String> seeds = group.seeds();
         try {
-            ApiClient.Answer answer =
-                    new ApiClient(api()).send("GET", "/v1/groups/" + group.name() + "/members", Optional.empty());
-            if (answer.isGood()
-                    && JsonText.read(answer.text()) instanceof Map<?, ?> all
-                    && all.get("members") instanceof List<?> members) {
+            if (new ApiClient(api())
+                            .get("/v1/groups/" + group.name() + "/members")
+                            .get("members")
+                    instanceof List<?> members) {
                 return members.stream()
                         .filter(each -> each instanceof Map<?, ?> member
                                 && node.name().equals(member.get("name"))

@@ -1,12 +1,16 @@
 package org.consort.launcher.doctor;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.consort.launcher.client.JsonText;
+import org.consort.commands.CommandException;
+import org.consort.commands.Json;
+import org.consort.launcher.client.AdminSocket;
 
 /** The problems that a running container reports, with remedies. */
 final class RunningChecks {
@@ -38,33 +42,31 @@ final class RunningChecks {
 
     private RunningChecks() {}
 
-    /** Runs the distribution's {@code consort status} for a home. */
-    static List<Finding> of(Path base, Path home) throws IOException, InterruptedException {
-        Process status = new ProcessBuilder(
-                        base.resolve("bin/consort").toString(), "status", "--json", "--home", home.toString())
-                .redirectErrorStream(true)
-                .start();
-        String said = new String(status.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        status.waitFor();
-        return said.startsWith("{") ? read(said) : List.of(new Finding(said, OTHER));
+    /** Asks the container of a home for its status. */
+    static List<Finding> of(Path home) {
+        ByteArrayOutputStream status = new ByteArrayOutputStream();
+        try {
+            new AdminSocket(home).status("--json", Duration.ZERO, status);
+            return read(status.toString(StandardCharsets.UTF_8));
+        } catch (IOException | CommandException | IllegalArgumentException e) {
+            return List.of(new Finding(String.valueOf(e.getMessage()), OTHER));
+        }
     }
 
     /** Finds the problems in the output of {@code status --json}. */
     static List<Finding> read(String status) {
         List<Finding> found = new ArrayList<>();
-        if (JsonText.read(status) instanceof Map<?, ?> all) {
-            for (Object each : all.get("problems") instanceof List<?> problems ? problems : List.of()) {
-                found.add(finding(each.toString()));
-            }
-            for (Object each : all.get("groups") instanceof List<?> groups ? groups : List.of()) {
-                if (each instanceof Map<?, ?> group && !isWell(group)) {
-                    String what =
-                            "group '" + group.get("group") + "' is " + group.get("state") + ": " + group.get("why");
-                    found.add(
-                            List.of("VOTER_MISSING").equals(group.get("conditions"))
-                                    ? new Finding(what, "'consort voters list' shows which voters are missing")
-                                    : finding(what));
-                }
+        Map<String, Object> all = Json.parse(status);
+        for (Object each : all.get("problems") instanceof List<?> problems ? problems : List.of()) {
+            found.add(finding(each.toString()));
+        }
+        for (Object each : all.get("groups") instanceof List<?> groups ? groups : List.of()) {
+            if (each instanceof Map<?, ?> group && !isWell(group)) {
+                String what = "group '" + group.get("group") + "' is " + group.get("state") + ": " + group.get("why");
+                found.add(
+                        List.of("VOTER_MISSING").equals(group.get("conditions"))
+                                ? new Finding(what, "'consort voters list' shows which voters are missing")
+                                : finding(what));
             }
         }
         return found;

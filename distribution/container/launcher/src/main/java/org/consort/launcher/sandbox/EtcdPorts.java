@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.consort.launcher.client.ApiClient;
+import org.consort.launcher.client.ContainerProcess;
 
 /**
  * Makes a sandbox serve etcd clients, for {@code consort etcd}.
@@ -21,7 +21,6 @@ record EtcdPorts(List<Integer> ports) {
 
     private static final String FILE = "org.consort.etcd";
     private static final String USUAL = "2379,22379,32379";
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** The ports of the option {@code --ports}, or those that the members already have, or the usual ones. */
     static EtcdPorts of(Optional<String> option, List<SandboxMember> existing) throws IOException {
@@ -101,24 +100,18 @@ record EtcdPorts(List<Integer> ports) {
     }
 
     /** Waits until every node answers linearizable reads. */
-    void await(int seconds) throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+    void await(Duration wait) throws IOException {
         for (int port : ports) {
-            while (!isHealthy(port)) {
-                if (System.nanoTime() > deadline) {
-                    throw new IOException("port " + port + " does not serve etcd clients after " + seconds
-                            + " s. The nodes are still running; 'consort status --home DIR' shows the cause");
-                }
-                LockSupport.parkNanos(LOOK_NANOS);
+            if (!ContainerProcess.await(wait, () -> isHealthy(port))) {
+                throw new IOException("port " + port + " does not serve etcd clients after " + wait.toSeconds()
+                        + " s. The nodes are still running; 'consort status --home DIR' shows the cause");
             }
         }
     }
 
     private static boolean isHealthy(int port) {
         try {
-            return new ApiClient("127.0.0.1:" + port)
-                    .send("GET", "/health", Optional.empty())
-                    .isGood();
+            return !new ApiClient("127.0.0.1:" + port).get("/health").isEmpty();
         } catch (IOException e) {
             // Not open yet.
             return false;

@@ -1,25 +1,25 @@
 package org.consort.launcher.sandbox;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.consort.launcher.client.ContainerProcess;
 
 /** Starts the members of the sandbox that do not run, and waits until all see each other. */
 final class MemberLauncher {
 
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final int LAST_LINES = 8;
 
     private final Path base;
     private final List<SandboxMember> members;
     private final List<SandboxMember> missing = new ArrayList<>();
-    private final Map<SandboxMember, Process> started = new LinkedHashMap<>();
+    private final Map<SandboxMember, Long> started = new LinkedHashMap<>();
     private volatile boolean settled;
 
     MemberLauncher(Path base, List<SandboxMember> members) throws IOException {
@@ -46,14 +46,14 @@ final class MemberLauncher {
      * @throws IOException if a container ended, or if the group has not formed in time; the message says how to find
      *     out why
      */
-    void run(int seconds) throws IOException {
+    void run(Duration wait) throws IOException {
         configure();
-        Runtime.getRuntime().addShutdownHook(new Thread(this::takeBack, "consort-sandbox-stop"));
+        Runtime.getRuntime().addShutdownHook(new Thread(this::abort, "consort-sandbox-stop"));
         try {
             for (SandboxMember member : missing) {
                 started.put(member, member.start(base));
             }
-            await(System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds), seconds);
+            await(System.nanoTime() + wait.toNanos(), wait.toSeconds());
         } finally {
             settled = true;
         }
@@ -70,19 +70,19 @@ final class MemberLauncher {
             addresses.add(member.address());
         }
         for (SandboxMember member : missing) {
-            member.meet(addresses);
+            member.setSeeds(addresses);
         }
     }
 
-    private void await(long deadlineNanos, int seconds) throws IOException {
+    private void await(long deadlineNanos, long seconds) throws IOException {
         for (SandboxMember member : members) {
             while (member.members() != members.size()) {
-                for (Map.Entry<SandboxMember, Process> each : started.entrySet()) {
-                    if (!each.getValue().isAlive()) {
-                        takeBack();
+                for (Map.Entry<SandboxMember, Long> each : started.entrySet()) {
+                    if (!ContainerProcess.isAlive(each.getValue())) {
+                        abort();
                         throw new IOException(each.getKey().name()
-                                + " exited during startup, so the other members were stopped. Its last output:"
-                                + System.lineSeparator() + lastOutput(each.getKey()));
+                                + " exited during startup, so the other members were stopped; "
+                                + ContainerProcess.lastOutput(each.getKey().home()));
                     }
                 }
                 if (System.nanoTime() > deadlineNanos) {
@@ -95,14 +95,9 @@ final class MemberLauncher {
         }
     }
 
-    private static String lastOutput(SandboxMember member) throws IOException {
-        List<String> lines = Files.readAllLines(member.home().resolve("log/console.log"));
-        return String.join(System.lineSeparator(), lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size()));
-    }
-
-    private void takeBack() {
+    private void abort() {
         if (!settled) {
-            started.values().forEach(Process::destroy);
+            started.values().forEach(pid -> ProcessHandle.of(pid).ifPresent(ProcessHandle::destroy));
         }
     }
 }

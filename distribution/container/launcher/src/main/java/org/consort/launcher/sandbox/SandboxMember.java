@@ -1,19 +1,18 @@
 package org.consort.launcher.sandbox;
 
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
-import org.consort.launcher.HomeFolders;
+import org.consort.commands.Endpoint;
+import org.consort.launcher.client.AdminSocket;
 import org.consort.launcher.client.ApiClient;
 import org.consort.launcher.client.ContainerProcess;
 import org.consort.launcher.client.EtcFolder;
-import org.consort.launcher.client.JsonText;
+import org.consort.launcher.client.HomeFolders;
 
 /**
  * A member of the sandbox: a container with its own home.
@@ -49,22 +48,13 @@ record SandboxMember(String name, Path home) {
         if (etc().isThere()) {
             return;
         }
-        Path etc = Files.createDirectories(home.resolve("etc"));
-        try (Stream<Path> files = Files.list(base.resolve("etc"))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                // The copy has the permissions of the distribution, which may be read-only.
-                Path copy = Files.copy(file, etc.resolve(file.getFileName().toString()));
-                if (!copy.toFile().setWritable(true)) {
-                    throw new IOException("cannot make " + copy + " writable: choose another --folder");
-                }
-            }
-        }
+        HomeFolders.initialize(base, home, draft -> {});
         etc().set("org.consort.node", Map.of("name", name));
         if (secret.isPresent()) {
             secret.get().giveTo(this);
         }
         if (!transport.equals("tcp")) {
-            Files.deleteIfExists(etc.resolve("org.consort.transport.tcp-main.cfg"));
+            Files.deleteIfExists(home.resolve("etc/org.consort.transport.tcp-main.cfg"));
             etc().set(GROUP_FILE, Map.of("transport", transport));
             etc().set("org.consort.transport." + transport + "-main", Map.of("bind", "127.0.0.1"));
         }
@@ -90,7 +80,7 @@ record SandboxMember(String name, Path home) {
                 : Optional.empty();
     }
 
-    void meet(List<String> addresses) throws IOException {
+    void setSeeds(List<String> addresses) throws IOException {
         etc().set(GROUP_FILE, Map.of("seeds", String.join(", ", addresses)));
     }
 
@@ -102,32 +92,10 @@ record SandboxMember(String name, Path home) {
         return etc().api().orElseThrow(() -> new IOException("no org.consort.http.cfg in " + home.resolve("etc")));
     }
 
-    /** Starts the container in its own session, so that it outlives this terminal. */
-    Process start(Path base) throws IOException {
-        HomeFolders.create(home);
-        Files.deleteIfExists(home.resolve("run/shell.sock"));
-        List<String> command =
-                new ArrayList<>(List.of(base.resolve("bin/consort").toString(), "run"));
-        Stream.of("/usr/bin/setsid", "/bin/setsid")
-                .filter(program -> Files.isExecutable(Path.of(program)))
-                .findFirst()
-                .ifPresent(program -> command.add(0, program));
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectInput(ProcessBuilder.Redirect.from(new java.io.File("/dev/null")))
-                .redirectOutput(ProcessBuilder.Redirect.to(
-                        home.resolve("log/console.log").toFile()));
-        builder.directory(home.toFile());
-        builder.environment().put("CONSORT_HOME", home.toString());
-        builder.environment().put("CONSORT_BACKGROUND", "yes");
-        builder.environment().merge("CONSORT_OPTS", jvmOptions(), (users, own) -> own + " " + users);
-        Process started = builder.start();
-        Files.writeString(
-                home.resolve("run/consort.pid"),
-                started.pid() + System.lineSeparator(),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING);
-        return started;
+    /** Starts the container, and returns its process ID. */
+    long start(Path base) throws IOException {
+        HomeFolders.prepare(base, home);
+        return ContainerProcess.start(base, home, List.of(jvmOptions().split(" ")));
     }
 
     /** Huge pages, because after {@code kill -9} the others wait until the kernel has freed the memory: 0.2 s for a gigabyte of small pages. */
@@ -140,10 +108,12 @@ record SandboxMember(String name, Path home) {
     /** How many members its view has, including itself; 0 while it is not in the group or does not answer. */
     int members() {
         try {
-            ApiClient.Answer answer = api().send("GET", "/v1/groups/" + GROUP, Optional.empty());
-            return answer.isGood()
-                            && JsonText.read(answer.text()) instanceof Map<?, ?> group
-                            && "ACTIVE".equals(group.get("state"))
+            // The console must be open too. Until then, the launcher answers at its port.
+            int status = api().send(new Endpoint.Request("GET", "/v1/groups", Optional.empty()), line -> {});
+            Map<String, Object> group = status == HttpURLConnection.HTTP_UNAVAILABLE
+                    ? Map.of()
+                    : new AdminSocket(home).get("/v1/groups/" + GROUP);
+            return "ACTIVE".equals(group.get("state"))
                             && group.get("view") instanceof Map<?, ?> view
                             && view.get("members") instanceof List<?> members
                     ? members.size()

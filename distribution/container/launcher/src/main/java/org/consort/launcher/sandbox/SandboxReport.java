@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.consort.launcher.client.TextTable;
+import org.consort.commands.TextTable;
 
 /**
  * Prints information about the sandbox for the user.

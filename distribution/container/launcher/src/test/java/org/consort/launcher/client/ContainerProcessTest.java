@@ -25,7 +25,7 @@ class ContainerProcessTest {
             throws IOException, InterruptedException {
         // The shell becomes a 'sleep', which never waits for its children, so the child stays a zombie.
         Process parent = new ProcessBuilder(
-                        "sh", "-c", "exec 3<&0; sh -c 'read end <&3; : consort-launcher' & echo $!; exec sleep 60")
+                        "sh", "-c", "exec 3<&0; sh -c 'read end <&3; : -Dconsort.home=.' & echo $!; exec sleep 60")
                 .directory(home.toFile())
                 .start();
         try (BufferedReader told =

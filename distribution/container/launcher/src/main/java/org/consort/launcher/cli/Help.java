@@ -1,0 +1,174 @@
+package org.consort.launcher.cli;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.consort.commands.CommandCatalogue;
+import org.consort.commands.CommandLine;
+
+/** The help and the completions of the command line. */
+final class Help {
+
+    /** The commands that the launcher runs itself: a usage, which defines the options, a summary, and any details. */
+    static final List<String> COMMANDS = List.of("""
+        create [--name NAME] [--port PORT] [--seeds ADDRESSES] [--secrets FILE] [--home DIR]
+        Create a home for a container
+        The name must be unique in the node's groups. HTTP uses PORT + 80.
+        Seeds are where to look for the group: 127.0.0.1:7801,127.0.0.1:7802. The first seed founds it.
+        FILE has NAME = SECRET lines. By default, all homes that you create share ~/.config/consort/secrets.
+
+        start [--wait DURATION] [--home DIR]
+        Start a container in the background, and wait until it has joined its groups (30s)
+
+        run [--home DIR]
+        Run a container in the foreground
+
+        stop [--force] [--home DIR]
+        Stop a container gracefully; --force kills it after 20 s
+
+        status [--wait DURATION] [--local] [--json] [--watch] [--home DIR]
+        Show the groups and any problems. Exit code 0: healthy, 1: not running, 2: unhealthy
+        --wait waits for the node to become healthy. --local ignores missing voters.
+
+        shell [COMMAND] [--home DIR]
+        Open the container's shell, or run one command in it
+
+        upgrade ARCHIVE [--wait DURATION] [--force] [--home DIR]
+        Replace this distribution by an archive or a folder, and restart the container
+        Your data and your files in etc and deploy are kept. --force upgrades even if no other node has the group's state.
+
+        backup FILE [--group GROUP] [--home DIR]
+        Save the state of a running group in a new file
+
+        restore FILE [--group GROUP] [--to LOG-DIRECTORY] [--home DIR]
+        Put a backup into a stopped node without a log, which then founds the group from it
+
+        log verify|dump|export PATH [--until INDEX] [--to FILE] [--home DIR]
+        Check or read a backup, or the directory data/log-GROUP of a stopped node
+        dump lists the entries. export prints the database's rows as JSON or, with --to, writes a new backup.
+        --until omits later entries.
+
+        doctor [--home DIR]
+        Check a running or stopped node, and suggest fixes
+        It checks the configuration, secrets, ports, clock and seeds, and changes nothing.
+        Exit code 0: no problems found, 1: problems found, 2: no such home.
+
+        sandbox [start|status|stop] [--members N] [--transport tcp|aeron] [--folder DIR] [--wait DURATION]
+        Start a group of three for experiments, with homes in ./sandbox
+        Run the command again to restart members that have stopped.
+
+        etcd [start|status|stop] [--ports 2379,22379,32379] [--transport tcp|aeron] [--folder DIR] [--wait DURATION]
+        Start nodes that serve etcd clients, with homes in ./etcd
+        Run the command again to restart nodes that have stopped.
+
+        demo [--members N] [--transport tcp|aeron] [--input FILE] [--rate LINES] [--form-within DURATION] [--folder DIR] [--keep-running] [--plain]
+        Send a text through a group while killing and pausing members
+        At the end, every member must have the same history and every line exactly once. Otherwise the exit code is 1.
+          --members       number of containers, 3 to 9 (3)
+          --input         any text file, up to 32 MiB (Milton's Paradise Lost, 10,596 lines)
+          --rate          lines per second (so that the text lasts 12 s, at most 2000)
+          --form-within   fail if the group takes longer to form (by default, the time is only reported)
+          --folder        where the containers' homes are created (a new temporary folder)
+          --keep-running  leave the group running at the end, and print how to reach it
+          --plain         print plain lines, no live display
+
+        prepare
+        Create a class archive for this Java version, so that containers start faster
+
+        completion bash|zsh
+        Print a script that completes commands and options
+        Load it with: source <(consort completion bash)
+
+        version
+        Print the version
+
+        help [COMMAND]
+        List the commands, or explain one""".split("\n\n"));
+
+    /** Selects the node for a command of the {@link CommandCatalogue}. */
+    static final String NODE_OPTIONS = " [--home DIR] [--at HOST:PORT] [--token FILE]";
+
+    static final String NODE_HELP = """
+        The command line uses the admin socket in --home DIR, or HTTP with --at HOST:PORT and --token FILE.
+        There, '-' as a message or a row's value reads the standard input.
+        """;
+
+    static final String HOME_HELP = """
+        --home DIR is the container's folder. The default is CONSORT_HOME or, if that is not set, the distribution.
+        JAVA_HOME selects Java (17 or later), and CONSORT_OPTS adds options to the container's JVM.
+        """;
+
+    private static final String BASH = """
+        _consort() {
+            local word=${COMP_WORDS[COMP_CWORD]} program=${COMP_WORDS[0]/#\\~/$HOME} kind
+            case $COMP_CWORD:$word in
+                1:*) kind=commands ;;
+                *:-*) kind=options ;;
+                2:*) kind=subcommands ;;
+                *) return 0 ;;
+            esac
+            COMPREPLY=($(compgen -W "$("$program" completion -- $kind "${COMP_WORDS[1]}" 2>/dev/null)" -- "$word"))
+        }
+        complete -o default -F _consort consort""";
+
+    private Help() {}
+
+    /** The usage of one of the launcher's own commands; otherwise empty. */
+    static String usage(String verb) {
+        return entry(verb).split("\n", 2)[0];
+    }
+
+    private static String entry(String verb) {
+        for (String entry : COMMANDS) {
+            if (name(entry).equals(verb)) {
+                return entry;
+            }
+        }
+        return "";
+    }
+
+    private static String name(String entry) {
+        return entry.replace('\n', ' ').split(" ", 2)[0];
+    }
+
+    static List<String> verbs() {
+        return Stream.concat(COMMANDS.stream().map(Help::name), CommandCatalogue.verbs().stream())
+                .toList();
+    }
+
+    static String overview() {
+        StringBuilder text = new StringBuilder("usage: consort COMMAND [...]\n\n");
+        COMMANDS.forEach(entry -> text.append(
+                "  " + name(entry) + " ".repeat(12 - name(entry).length()) + entry.split("\n", -1)[1] + "\n"));
+        return text + "\nFor the groups of a running node, also in its shell:\n\n" + CommandCatalogue.overview() + "\n"
+                + HOME_HELP;
+    }
+
+    static String of(String verb) {
+        return entry(verb).isEmpty()
+                ? CommandCatalogue.help("consort ", verb) + NODE_HELP
+                : "usage: consort " + entry(verb).replaceFirst("\n(.*)", "\n\n$1.") + "\n"
+                        + (usage(verb).contains("--home") ? "\n" + HOME_HELP : "");
+    }
+
+    /** Returns the script for a shell, or the words that this script asks for. */
+    static List<String> completion(List<String> words) {
+        String verb = words.size() > 1 ? words.get(1) : "";
+        return switch (words.isEmpty() ? "" : words.get(0)) {
+            case "bash" -> List.of(BASH);
+            case "zsh" ->
+                List.of(
+                        "(( $+functions[compdef] )) || { autoload -Uz compinit && compinit; }",
+                        "autoload -Uz bashcompinit && bashcompinit",
+                        BASH);
+            case "commands" -> verbs();
+            case "options" -> List.copyOf(CommandLine.options(of(verb)).keySet());
+            case "subcommands" ->
+                usage(verb).isEmpty()
+                        ? CommandCatalogue.subcommands(verb)
+                        : List.of(usage(verb)
+                                .replaceFirst("\\w+ ?\\[?([a-z|]*).*", "$1")
+                                .split("\\|"));
+            default -> throw new IllegalArgumentException("'completion' requires bash or zsh");
+        };
+    }
+}

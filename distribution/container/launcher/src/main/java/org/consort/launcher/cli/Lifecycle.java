@@ -1,0 +1,235 @@
+package org.consort.launcher.cli;
+
+import java.io.File;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.consort.commands.CommandException;
+import org.consort.commands.CommandLine;
+import org.consort.commands.Json;
+import org.consort.launcher.client.AdminSocket;
+import org.consort.launcher.client.ContainerProcess;
+import org.consort.launcher.client.EtcFolder;
+import org.consort.launcher.client.HomeFolders;
+
+/**
+ * The commands that start, stop and reach the container of a home. Those that return a number return their exit code.
+ *
+ * @param base the distribution
+ * @param home an absolute path
+ */
+record Lifecycle(Path base, Path home) {
+
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
+
+    /** Returns the line with which the script replaces itself by the container. */
+    String run() throws IOException {
+        HomeFolders.prepare(base, home);
+        Optional<ProcessHandle> running = ContainerProcess.in(home);
+        if (running.isPresent()) {
+            throw new IOException("a container is already running in " + home + " (pid "
+                    + running.get().pid() + ")");
+        }
+        return "cd " + quote(home.toString()) + " && exec "
+                + ContainerProcess.command(base, home, List.of()).stream()
+                        .map(Lifecycle::quote)
+                        .collect(Collectors.joining(" "));
+    }
+
+    static String quote(String word) {
+        return "'" + word.replace("'", "'\\''") + "'";
+    }
+
+    int start(Duration wait) throws IOException {
+        HomeFolders.prepare(base, home);
+        Optional<ProcessHandle> running = ContainerProcess.in(home);
+        if (running.isPresent()) {
+            System.out.println("already running (pid " + running.get().pid() + ") in " + home);
+            return awaitStart(running.get().pid(), wait, System.out);
+        }
+        long logged = log().length();
+        long pid = ContainerProcess.start(base, home, List.of());
+        System.out.println("starting in " + home + " (pid " + pid + ")");
+        int code = CommandException.FAILED;
+        try {
+            code = awaitStart(pid, wait, System.out);
+        } finally {
+            // On a full disk, the container can't even log why it fails. The limit is that of the doctor.
+            long freeKib = home.resolve("log").toFile().getUsableSpace() >> 10;
+            if (code != 0 && freeKib < 16_384) {
+                System.err.println("consort: the disk of " + home + " is full (" + freeKib
+                        + " KiB are free): free some space, or move the home to another disk");
+            }
+            if (!ContainerProcess.isAlive(pid)) {
+                System.err.println(ContainerProcess.lastOutput(home));
+            }
+        }
+        // From the log, because another process may have the configured port.
+        for (String address : findInLog(logged, ".* http=(http.*/)v1/groups", "$1")) {
+            String tokens = new EtcFolder(home).read("org.consort.http").get("credentials");
+            System.out.println("console at " + address
+                    + (tokens == null ? "" : " (any user name; the password is in " + tokens + ")"));
+        }
+        findInLog(
+                        logged,
+                        ".* webconsole=(.*) tokens=(.*)",
+                        "Felix Web Console at $1 (any user name; the password is in $2)")
+                .forEach(System.out::println);
+        return code;
+    }
+
+    /** Waits until the container is in all its groups, or can report why it is not. */
+    private int awaitStart(long pid, Duration wait, OutputStream out) throws IOException {
+        long began = System.nanoTime();
+        AdminSocket socket = new AdminSocket(home);
+        if (!ContainerProcess.await(wait, () -> Files.exists(socket.file()) || !ContainerProcess.isAlive(pid))) {
+            throw new IOException(
+                    "the container is still starting; 'consort status --home " + home + "' shows the progress");
+        } else if (!ContainerProcess.isAlive(pid)) {
+            throw new IOException("the container exited during startup");
+        }
+        return socket.status(
+                "--local",
+                Duration.ofMillis(Math.max(
+                        1000, wait.minusNanos(System.nanoTime() - began).toMillis())),
+                out);
+    }
+
+    void stop(boolean force) throws IOException {
+        Optional<ProcessHandle> running = ContainerProcess.in(home);
+        if (running.isEmpty()) {
+            System.out.println("not running in " + home);
+            return;
+        }
+        long pid = running.get().pid();
+        long logged = log().length();
+        if (!running.get().destroy()) {
+            throw new IOException("cannot stop pid " + pid);
+        } else if (ContainerProcess.await(STOP_TIMEOUT, () -> !ContainerProcess.isAlive(pid))) {
+            System.out.println("stopped");
+            findInLog(logged, ".*CONSORT-H709 (.*)", "$1").forEach(System.out::println);
+        } else if (force) {
+            running.get().destroyForcibly();
+            Files.deleteIfExists(home.resolve("run/consort.pid"));
+            Files.deleteIfExists(new AdminSocket(home).file());
+            System.out.println("killed pid " + pid + ": it did not stop within 20 s");
+        } else {
+            throw new IOException("pid " + pid + " is still running after 20 s: see " + log() + ", or use --force");
+        }
+    }
+
+    int status(CommandLine line) throws IOException {
+        boolean json = line.has("--json");
+        if (ContainerProcess.in(home).isEmpty()) {
+            System.out.println(
+                    json
+                            ? "{\"running\":false,\"home\":"
+                                    + new String(Json.write(home.toString()), StandardCharsets.UTF_8) + "}"
+                            : "not running in " + home);
+            return CommandException.FAILED;
+        }
+        String options = (json ? "--json" : "") + (line.has("--local") ? " --local" : "");
+        return line.has("--watch")
+                ? socket().shell("status " + options + " --watch")
+                : socket().status(options, line.startupWait(0), System.out);
+    }
+
+    AdminSocket socket() throws IOException {
+        long pid = ContainerProcess.in(home)
+                .orElseThrow(() -> new IOException("not running in " + home + ": 'consort start' starts a container"))
+                .pid();
+        AdminSocket socket = new AdminSocket(home);
+        if (!Files.exists(socket.file())) {
+            throw new CommandException(
+                    CommandException.ERROR,
+                    "pid " + pid + " is running in " + home
+                            + ", but its shell is not available: it may still be starting; see " + log());
+        }
+        return socket;
+    }
+
+    /**
+     * Creates the class archive, which shortens a start by about a third. Two containers form a group, and the first is killed. So the classes of the
+     * second include those that are needed when a member dies.
+     */
+    static void archiveClasses(Path base) throws IOException {
+        Path archive = ContainerProcess.classArchive(base);
+        if (Files.isReadable(archive) || !Files.isWritable(base.resolve("lib"))) {
+            return;
+        }
+        System.out.println("archiving classes, so that containers start faster");
+        Path draft = Path.of(archive + "." + ProcessHandle.current().pid());
+        Path folder = Files.createTempDirectory("consort-prepare-");
+        Lifecycle founder = new Lifecycle(base, folder.resolve("founder"));
+        Lifecycle joiner = new Lifecycle(base, folder.resolve("joiner"));
+        try {
+            Process first = founder.startTemporary(List.of(), List.of());
+            Process second = joiner.startTemporary(
+                    founder.findInLog(0, ".*listening port=(\\d+).*", "seeds = 127.0.0.1:$1"),
+                    List.of("-XX:ArchiveClassesAtExit=" + draft));
+            first.destroyForcibly();
+            ContainerProcess.await(
+                    Duration.ofSeconds(5),
+                    () -> !joiner.findInLog(0, ".*members=\\[joiner[^,]*] previous=.*", "")
+                            .isEmpty());
+            second.destroy();
+            second.onExit().join();
+            Files.move(draft, archive, StandardCopyOption.REPLACE_EXISTING);
+        } catch (IOException | CommandException e) {
+            System.err.println("consort: continuing without a class archive: " + e);
+        } finally {
+            ProcessHandle.current().children().forEach(child -> {
+                child.destroyForcibly();
+                child.onExit().join();
+            });
+            HomeFolders.delete(folder);
+        }
+    }
+
+    private Process startTemporary(List<String> groupSettings, List<String> jvmOptions) throws IOException {
+        Path etc = Files.createDirectories(home.resolve("etc"));
+        Files.copy(base.resolve("etc/container.properties"), etc.resolve("container.properties"));
+        Files.writeString(etc.resolve("org.consort.node.cfg"), "name = " + home.getFileName());
+        Files.writeString(etc.resolve("org.consort.transport.tcp-main.cfg"), "bind = 127.0.0.1\nport = 0");
+        Files.writeString(
+                etc.resolve("org.consort.group-main.cfg"), "name = main\n" + String.join("\n", groupSettings));
+        Process process = new ProcessBuilder(ContainerProcess.command(base, home, jvmOptions))
+                .directory(home.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        awaitStart(process.pid(), Duration.ofSeconds(30), OutputStream.nullOutputStream());
+        return process;
+    }
+
+    private File log() {
+        return home.resolve("log/consort.log").toFile();
+    }
+
+    /** The replacements for the matching lines after an offset. */
+    private List<String> findInLog(long offset, String pattern, String replacement) {
+        try (FileInputStream in = new FileInputStream(log())) {
+            in.getChannel().position(offset);
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .map(Pattern.compile(pattern)::matcher)
+                    .filter(Matcher::matches)
+                    .map(line -> line.replaceFirst(replacement))
+                    .distinct()
+                    .toList();
+        } catch (IOException e) {
+            // With its own logback.xml, a container may log elsewhere.
+            return List.of();
+        }
+    }
+}

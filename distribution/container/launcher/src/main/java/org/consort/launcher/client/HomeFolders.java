@@ -1,0 +1,151 @@
+package org.consort.launcher.client;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
+
+/** Creates the homes of containers. */
+public final class HomeFolders {
+
+    /** The groups' messages and the output of jobs are for the container's user only. */
+    private static final List<String> PRIVATE = List.of("log", "run", "cache", "data");
+
+    /** Changes the configuration of a new home before it takes effect. */
+    public interface Setup {
+        void configure(EtcFolder draft) throws IOException;
+    }
+
+    private HomeFolders() {}
+
+    /** Creates the missing folders that a container writes to. The permissions of the others stay as they are. */
+    public static void create(Path home) throws IOException {
+        Files.createDirectories(home.resolve("deploy"));
+        boolean hasPermissions =
+                home.getFileSystem().supportedFileAttributeViews().contains("posix");
+        FileAttribute<?>[] ownerOnly = hasPermissions
+                ? new FileAttribute<?>[] {
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
+                }
+                : new FileAttribute<?>[0];
+        for (String name : PRIVATE) {
+            if (!Files.isDirectory(home.resolve(name))) {
+                Files.createDirectories(home.resolve(name), ownerOnly);
+            }
+        }
+    }
+
+    /** Makes a home ready for a start, with the default configuration if it has none. */
+    public static void prepare(Path base, Path home) throws IOException {
+        if (new EtcFolder(home).isThere()) {
+            new TrustedPaths(base).checkHome(home, "--home");
+        } else {
+            initialize(base, home, draft -> {});
+            System.err.println(
+                    "created " + home
+                            + " with the default configuration: its group is not protected ('consort create' sets up a protected one); see its etc folder");
+        }
+        try {
+            create(home);
+            for (String name : PRIVATE) {
+                Path folder = home.resolve(name);
+                // A folder that is open to its group alone was set up that way on purpose.
+                boolean isOpen = ((int) Files.getAttribute(folder, "unix:mode") & 07) != 0;
+                if (!Files.isWritable(folder)) {
+                    throw new AccessDeniedException(folder.toString());
+                } else if (isOpen || name.equals("run")) {
+                    restrict(folder, isOpen);
+                }
+            }
+        } catch (FileSystemException e) {
+            throw new IOException(
+                    "cannot write to " + home + " (" + e.getMessage() + "): choose a home that you own with --home DIR",
+                    e);
+        }
+    }
+
+    /** A mounted volume may belong to another user. */
+    private static void restrict(Path folder, boolean wasOpen) {
+        try {
+            Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
+            if (wasOpen) {
+                System.err.println(folder + " was open to all users; now only its owner can read it");
+            }
+        } catch (IOException e) {
+            System.err.println("consort: cannot make " + folder + " private: " + e.getMessage());
+        }
+    }
+
+    /** Creates a home from the distribution's {@code etc}. It gets the whole configuration or none, whatever interrupts this. */
+    public static void initialize(Path base, Path home, Setup setup) throws IOException {
+        boolean isNew = !Files.exists(home);
+        // A signal waits until the draft is gone.
+        Semaphore done = new Semaphore(0);
+        Runtime.getRuntime().addShutdownHook(new Thread(done::acquireUninterruptibly));
+        try {
+            new TrustedPaths(base).checkHome(Files.isDirectory(home) ? home : Files.createDirectories(home), "--home");
+            Path draft = createDraft(home.resolve(".create"));
+            try {
+                if (new EtcFolder(home).isThere()) {
+                    throw new IOException(
+                            home + " is already a home; edit the files in its etc folder to configure it");
+                }
+                copy(base.resolve("etc"), draft.resolve("etc"));
+                setup.configure(new EtcFolder(draft));
+                Files.move(draft.resolve("etc"), home.resolve("etc"));
+            } finally {
+                delete(draft);
+            }
+        } catch (FileSystemException e) {
+            throw new IOException("cannot create a home in " + home + ": " + e, e);
+        } finally {
+            if (isNew) {
+                // This deletes only an empty folder. By way of links and '..', it may be another one than it seems.
+                var unused = home.toFile().delete();
+            }
+            done.release();
+        }
+    }
+
+    private static Path createDraft(Path draft) throws IOException {
+        try {
+            return Files.createDirectory(
+                    draft, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        } catch (FileAlreadyExistsException e) {
+            throw new IOException(
+                    "another process is creating this home. If not, an earlier attempt was killed: delete " + draft, e);
+        }
+    }
+
+    /** The distribution may be read-only, and may contain links. The copy is independent of it. */
+    private static void copy(Path from, Path to) throws IOException {
+        if (!Files.copy(from, to).toFile().setWritable(true)) {
+            throw new AccessDeniedException(to.toString());
+        }
+        for (Path file : list(from)) {
+            copy(file, to.resolve(file.getFileName()));
+        }
+    }
+
+    /** Deletes a file, or a folder with its contents, if it exists. Does not follow links. */
+    public static void delete(Path path) throws IOException {
+        for (Path file : Files.isSymbolicLink(path) ? List.<Path>of() : list(path)) {
+            delete(file);
+        }
+        Files.deleteIfExists(path);
+    }
+
+    /** The files in a folder, sorted; empty if it is not a folder. */
+    public static List<Path> list(Path folder) throws IOException {
+        try (Stream<Path> files = Files.isDirectory(folder) ? Files.list(folder) : Stream.empty()) {
+            return files.sorted().toList();
+        }
+    }
+}

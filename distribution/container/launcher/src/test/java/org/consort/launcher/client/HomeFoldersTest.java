@@ -1,0 +1,36 @@
+package org.consort.launcher.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+class HomeFoldersTest {
+
+    @TempDir
+    Path home;
+
+    private String permissions(String folder) throws IOException {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(home.resolve(folder)));
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "it has no such permissions")
+    void only_the_containers_user_can_read_what_it_writes() throws IOException {
+        HomeFolders.create(home);
+
+        for (String folder : new String[] {"log", "run", "cache", "data"}) {
+            assertEquals("rwx------", permissions(folder));
+        }
+
+        Files.setPosixFilePermissions(home.resolve("log"), PosixFilePermissions.fromString("rwxr-x---"));
+        HomeFolders.create(home);
+        assertEquals("rwxr-x---", permissions("log"), "an operator may let others read it");
+    }
+}

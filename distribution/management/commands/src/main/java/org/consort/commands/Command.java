@@ -1,0 +1,239 @@
+package org.consort.commands;
+
+import java.math.BigDecimal;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Describes how the words of a command become a request, and how its response is printed. */
+public final class Command {
+
+    private static final Pattern OPERAND = Pattern.compile("(\\[)?([A-Z=]+)]?(\\.\\.\\.)?");
+    private static final Pattern VARIABLE = Pattern.compile("\\{([^}]+)}");
+    private static final String PAIRS = "KEY=VALUE";
+
+    final String request;
+    private final String usage;
+    private final String summary;
+
+    String tables = "outcome epoch=receipt.epoch index=receipt.index";
+    String body = "";
+    String loss = "";
+    String example = "";
+    Map<String, Object> success = Map.of();
+    Consumer<Map<String, Object>> before = values -> {};
+    BiConsumer<Map<String, Object>, Map<String, Object>> after = (values, response) -> {};
+
+    /**
+     * Describes a command that prints a receipt.
+     *
+     * @param usage the name in lower case, the operands in upper case, and the options. Brackets mean optional, and {@code ...} repeatable. A
+     *     {@code DURATION} becomes milliseconds, a {@code SIZE} bytes, and {@code KEY=VALUE} a map
+     * @param request method and path, with {@code ~} for the group's path. Operands and options in braces are replaced, flags by nothing.
+     *     A query parameter is left out if its value was not given
+     */
+    Command(String usage, String summary, String request) {
+        this.usage = usage;
+        this.summary = summary;
+        this.request = request.replace("~", "/v1/groups/{GROUP}");
+    }
+
+    /** Sets what is printed, in the notation of {@link ResponseTable}. */
+    Command prints(String columns) {
+        tables = columns;
+        return this;
+    }
+
+    /** Sets the body: an operand, or JSON in single quotes whose strings are operands and options. {@code #} marks numbers. */
+    Command sends(String template) {
+        body = template.replace('\'', '"');
+        return this;
+    }
+
+    /** Requires {@code --force}, because the command destroys this. */
+    Command destroys(String what) {
+        loss = what;
+        return this;
+    }
+
+    /** Lets the command fail unless a field of the response has this value. */
+    Command succeedsIf(String field, Object value) {
+        success = Map.of(field, value);
+        return this;
+    }
+
+    /** Checks or changes the arguments before the request is built. */
+    Command before(Consumer<Map<String, Object>> step) {
+        before = step;
+        return this;
+    }
+
+    /** Adds fields to the response, which is the step's second argument, before it is printed as a table. */
+    Command after(BiConsumer<Map<String, Object>, Map<String, Object>> step) {
+        after = step;
+        return this;
+    }
+
+    /** Sets the arguments of the example in the help. */
+    Command example(String arguments) {
+        example = arguments;
+        return this;
+    }
+
+    /** The name, operands and options. */
+    public String usage() {
+        return usage;
+    }
+
+    /** What the command does, in one line. */
+    public String summary() {
+        return summary;
+    }
+
+    /** The one or two words with which the command begins. */
+    public String name() {
+        int end = 0;
+        while (end < usage.length() && (Character.isLowerCase(usage.charAt(end)) || usage.charAt(end) == ' ')) {
+            end++;
+        }
+        return usage.substring(0, end).strip();
+    }
+
+    /** Whether HTTP refuses this command. */
+    public boolean isLocalOnly() {
+        return route().isLocalOnly();
+    }
+
+    Route route() {
+        return new Routes(List.of())
+                .find(method(), request.split("[ ?]", -1)[1])
+                .route();
+    }
+
+    String method() {
+        return request.substring(0, request.indexOf(' '));
+    }
+
+    /** Whether the words have the flags that are not optional. These distinguish commands of the same name. */
+    boolean accepts(List<String> words) {
+        return Stream.of(usage.split(" ")).allMatch(part -> !part.startsWith("--") || CommandLine.hasFlag(words, part));
+    }
+
+    /** Returns the values of operands and options by name. If there are too few words, the last optional operands are left out. */
+    Map<String, Object> bind(CommandLine line) {
+        Map<String, Object> values = new HashMap<>();
+        String head = usage.split(" \\[?--", -1)[0];
+        List<MatchResult> operands = OPERAND.matcher(head).results().toList();
+        List<String> words = new ArrayList<>(line.operands(head.endsWith("...") ? Integer.MAX_VALUE : operands.size()));
+        long spare = words.stream()
+                        .filter(word -> !head.contains(PAIRS) || !word.contains("="))
+                        .count()
+                - operands.stream().filter(operand -> operand.group(1) == null).count();
+        for (MatchResult operand : operands) {
+            String name = operand.group(2);
+            boolean repeats = operand.group(3) != null;
+            if (operand.group(1) == null
+                    && (words.isEmpty() || head.contains(PAIRS) && words.get(0).contains("="))) {
+                throw new IllegalArgumentException(name + " is missing");
+            } else if (repeats || operand.group(1) == null || spare-- > 0) {
+                values.put(name, repeats ? convertAll(name, words) : convert(name, name, words.remove(0)));
+            }
+        }
+        CommandLine.options(usage).forEach((name, type) -> {
+            if (line.has(name)) {
+                values.put(
+                        name,
+                        usage.contains(name + " " + type + "]...")
+                                ? convertAll(type, line.values(name))
+                                : convert(name, type, line.value(name).orElse("")));
+            }
+        });
+        before.accept(values);
+        return values;
+    }
+
+    private static Object convert(String name, String type, String word) {
+        return switch (type) {
+            case "" -> true;
+            case "DURATION" -> CommandLine.millis(name, word);
+            case "SIZE" -> CommandLine.bytes(name, word);
+            case "N", "OFFSET", "REVISION" -> number(name, word);
+            default -> word;
+        };
+    }
+
+    private static Object convertAll(String type, List<String> words) {
+        if (!type.equals(PAIRS)) {
+            return words;
+        }
+        Map<String, String> pairs = new LinkedHashMap<>();
+        for (String word : words) {
+            int equals = word.indexOf('=');
+            if (equals < 1) {
+                throw new IllegalArgumentException("expected KEY=VALUE, not '" + word + "'");
+            }
+            pairs.put(word.substring(0, equals), word.substring(equals + 1));
+        }
+        return pairs;
+    }
+
+    static Number number(String name, String text) {
+        try {
+            if (text.matches("NaN|-?Infinity|-0\\.0")) {
+                return Double.valueOf(text);
+            }
+            return text.contains("0x") ? Long.decode(text) : new BigDecimal(text);
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException(name + " must be a number, not '" + text + "'", e);
+        }
+    }
+
+    /** The path and the query. */
+    String target(Map<String, Object> values) {
+        List<String> parts = new ArrayList<>();
+        for (String part : request.substring(request.indexOf(' ') + 1).split("[?&]", -1)) {
+            Matcher variable = VARIABLE.matcher(part);
+            if (!variable.find() || values.containsKey(variable.group(1))) {
+                parts.add(fill(part, values));
+            }
+        }
+        return String.join("&", parts).replaceFirst("&", "?");
+    }
+
+    static String fill(String template, Map<String, Object> values) {
+        return VARIABLE.matcher(template).replaceAll(name -> {
+            Object value = values.get(name.group(1));
+            return value instanceof Boolean
+                    ? ""
+                    : URLEncoder.encode(String.valueOf(value), StandardCharsets.UTF_8)
+                            .replace("+", "%20");
+        });
+    }
+
+    /** Fills in a part of a JSON template; empty if no value was given for it. */
+    static Optional<Object> fillJson(Object part, Map<String, Object> values) {
+        if (part instanceof Map<?, ?> map) {
+            Map<Object, Object> filled = new LinkedHashMap<>();
+            map.forEach((name, each) -> fillJson(each, values).ifPresent(value -> filled.put(name, value)));
+            return Optional.of(filled);
+        } else if (part instanceof List<?> list) {
+            return Optional.of(list.stream()
+                    .flatMap(each -> fillJson(each, values).stream())
+                    .toList());
+        }
+        String name = part.toString().replace("#", "");
+        Object value = values.get(name);
+        return Optional.ofNullable(!name.equals(part) && value instanceof String text ? number(name, text) : value);
+    }
+}

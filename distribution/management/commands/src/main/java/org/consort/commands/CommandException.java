@@ -1,0 +1,48 @@
+package org.consort.commands;
+
+import java.io.PrintStream;
+
+/** Ends a command with a message for the user, which may be empty, and an exit code for scripts. */
+public final class CommandException extends RuntimeException {
+
+    /** The node has refused the command, or the command has failed. */
+    public static final int FAILED = 1;
+
+    /** The arguments are invalid, or the node does not answer or is unhealthy. */
+    public static final int ERROR = 2;
+
+    private static final long serialVersionUID = 1;
+
+    private final int code;
+    private final String confirmation;
+
+    private CommandException(int code, String message, String confirmation) {
+        super(message);
+        this.code = code;
+        this.confirmation = confirmation;
+    }
+
+    /** Creates an exception with this exit code. */
+    public CommandException(int code, String message) {
+        this(code, message, "");
+    }
+
+    /** The command would lose data, and the user has not confirmed that by an option. */
+    static CommandException unconfirmed(String option, String loss) {
+        return new CommandException(
+                FAILED, loss + ". Nothing was changed: repeat the command with " + option + " to confirm", option);
+    }
+
+    /** The option that would confirm the command; empty if there is none. */
+    public String confirmation() {
+        return confirmation;
+    }
+
+    /** Prints the message, and returns the exit code. */
+    public int report(PrintStream errors) {
+        if (!"".equals(getMessage())) {
+            errors.println("consort: " + getMessage());
+        }
+        return code;
+    }
+}

@@ -1,0 +1,175 @@
+package org.consort.commands;
+
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.commons.cli.DefaultParser;
+import org.apache.commons.cli.MissingArgumentException;
+import org.apache.commons.cli.Option;
+import org.apache.commons.cli.Options;
+import org.apache.commons.cli.ParseException;
+import org.apache.commons.cli.UnrecognizedOptionException;
+import org.consort.spi.NameSuggestions;
+
+/**
+ * A parsed command line. After {@code --} there are no options. Invalid input causes an {@link IllegalArgumentException} with a message for the
+ * user.
+ */
+public final class CommandLine {
+
+    private static final Pattern OPTION = Pattern.compile("(--[a-z-]+)(?: ([^]\\[ ]+)])?");
+    private static final Pattern QUANTITY = Pattern.compile("(\\d+(?:\\.\\d+)?)([A-Za-z]+)");
+    private static final Map<String, Long> MILLIS =
+            Map.of("ms", 1L, "s", 1000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
+    private static final Map<String, Long> BYTES =
+            Map.of("B", 1L, "KiB", 1L << 10, "MiB", 1L << 20, "GiB", 1L << 30, "TiB", 1L << 40);
+
+    /** Keeps Commons CLI from taking {@code -1} or {@code -l} for a short option. No argument can contain this character. */
+    private static final String ESCAPE = "\0";
+
+    private final org.apache.commons.cli.CommandLine parsed;
+
+    /** Parses words with the options of a usage: {@code [--name]} and {@code [--name VALUE]}. */
+    public CommandLine(String usage, List<String> words) {
+        Options known = new Options();
+        for (Map.Entry<String, String> option : options(usage).entrySet()) {
+            known.addOption(new Option(
+                    null, option.getKey().substring(2), !option.getValue().isEmpty(), ""));
+        }
+        String[] escaped = words.toArray(new String[0]);
+        for (int i = 0; i < escaped.length; i++) {
+            escaped[i] = escaped[i].replaceFirst("^-(?!-)", ESCAPE);
+        }
+        try {
+            parsed = DefaultParser.builder()
+                    .setAllowPartialMatching(false)
+                    .setStripLeadingAndTrailingQuotes(false)
+                    .build()
+                    .parse(known, escaped);
+        } catch (UnrecognizedOptionException e) {
+            throw unknown("option", e.getOption(), options(usage).keySet());
+        } catch (MissingArgumentException e) {
+            throw new IllegalArgumentException("--" + e.getOption().getLongOpt() + " requires a value", e);
+        } catch (ParseException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    /** The options in a usage, each with the name of its value. That is empty for a flag. */
+    public static Map<String, String> options(String usage) {
+        Map<String, String> options = new LinkedHashMap<>();
+        for (Matcher option = OPTION.matcher(usage); option.find(); ) {
+            options.put(option.group(1), Objects.toString(option.group(2), ""));
+        }
+        return options;
+    }
+
+    /** Whether the words ask for help. */
+    public static boolean wantsHelp(List<String> words) {
+        return hasFlag(words, "--help") || hasFlag(words, "-h");
+    }
+
+    static boolean hasFlag(List<String> words, String flag) {
+        return (words.contains("--") ? words.subList(0, words.indexOf("--")) : words).contains(flag);
+    }
+
+    /** The error for a mistyped name. */
+    public static IllegalArgumentException unknown(String kind, String name, Collection<String> known) {
+        return new IllegalArgumentException("unknown " + kind + " '" + name + "'"
+                + (known.isEmpty()
+                        ? ""
+                        : "; closest match: " + NameSuggestions.to(name, known).get(0)));
+    }
+
+    /** Whether an option was given. */
+    public boolean has(String option) {
+        return parsed.hasOption(option);
+    }
+
+    /** All values of an option that may be repeated. */
+    public List<String> values(String option) {
+        return unescape(Objects.requireNonNullElse(parsed.getOptionValues(option), new String[0]));
+    }
+
+    /** The last value of an option, if it was given. */
+    public Optional<String> value(String option) {
+        List<String> values = values(option);
+        return values.isEmpty() ? Optional.empty() : Optional.of(values.get(values.size() - 1));
+    }
+
+    /** The value of an option that is an integer in this range. */
+    public Optional<Integer> number(String option, int least, int most) {
+        return value(option).map(text -> {
+            if (text.matches("\\d{1,9}") && Integer.parseInt(text) >= least && Integer.parseInt(text) <= most) {
+                return Integer.parseInt(text);
+            }
+            throw new IllegalArgumentException(
+                    option + " must be an integer from " + least + " to " + most + ", not '" + text + "'");
+        });
+    }
+
+    /** The value of an option that is a number with a unit of time. */
+    public Optional<Duration> duration(String option) {
+        return value(option).map(text -> Duration.ofMillis(millis(option, text)));
+    }
+
+    /** How long to wait for a node to start. Only this {@code --wait} also takes a bare number, as seconds, because start scripts pass one. */
+    public Duration startupWait(int defaultSeconds) {
+        String text = value("--wait").orElse(defaultSeconds + "s");
+        return Duration.ofMillis(millis("--wait", text.matches("\\d+") ? text + "s" : text));
+    }
+
+    /** The words that are not options, of which at most this many are allowed. */
+    public List<String> operands(int most) {
+        List<String> operands = unescape(parsed.getArgs());
+        if (operands.size() > most) {
+            throw new IllegalArgumentException("unexpected argument '" + operands.get(most)
+                    + "'; put quotes around an argument that contains spaces");
+        }
+        return operands;
+    }
+
+    static long millis(String name, String text) {
+        long millis = quantity(name, text, MILLIS, "a duration with a unit, such as 500ms, 30s, 10m, 2h or 1d");
+        if (millis > TimeUnit.DAYS.toMillis(36_500)) {
+            throw new IllegalArgumentException(name + " must be at most 36500d, not '" + text + "'");
+        }
+        return millis;
+    }
+
+    static long bytes(String name, String text) {
+        return quantity(name, text, BYTES, "a size with a unit, such as 100B, 64KiB, 512MiB or 2GiB");
+    }
+
+    private static long quantity(String name, String text, Map<String, Long> units, String form) {
+        Matcher parts = QUANTITY.matcher(text);
+        Long unit = parts.matches() ? units.get(parts.group(2)) : null;
+        if (unit == null) {
+            throw new IllegalArgumentException(name + " must be " + form + ", not '" + text + "'");
+        }
+        try {
+            return new BigDecimal(parts.group(1))
+                    .multiply(BigDecimal.valueOf(unit))
+                    .longValueExact();
+        } catch (ArithmeticException e) {
+            throw new IllegalArgumentException(name + " is too large or too precise: '" + text + "'", e);
+        }
+    }
+
+    private static List<String> unescape(String[] words) {
+        List<String> plain = new ArrayList<>();
+        for (String word : words) {
+            plain.add(word.startsWith(ESCAPE) ? "-" + word.substring(1) : word);
+        }
+        return plain;
+    }
+}

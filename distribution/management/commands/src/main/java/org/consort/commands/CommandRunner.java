@@ -1,0 +1,183 @@
+package org.consort.commands;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.ConnectException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Runs one command of the {@link CommandCatalogue}. All failures are {@link CommandException}s. */
+public final class CommandRunner {
+
+    private final Command command;
+    private final CommandLine line;
+    private final Map<String, Object> values;
+
+    /**
+     * Parses a command. Without a subcommand, the verb's first one is used.
+     *
+     * @param words begin with a verb of the catalogue
+     * @param moreOptions the usage of options that the caller evaluates
+     */
+    public CommandRunner(List<String> words, String moreOptions) {
+        String verb = words.get(0);
+        List<Command> candidates = CommandCatalogue.of(verb);
+        try {
+            String first = candidates.get(0).name();
+            boolean hasSubcommand =
+                    !first.equals(verb) && words.size() > 1 && !words.get(1).startsWith("--");
+            if (hasSubcommand && !CommandCatalogue.subcommands(verb).contains(words.get(1))) {
+                throw CommandLine.unknown("subcommand", words.get(1), CommandCatalogue.subcommands(verb));
+            }
+            candidates = CommandCatalogue.of(hasSubcommand ? verb + " " + words.get(1) : first);
+            Command last = candidates.get(candidates.size() - 1);
+            command = last.accepts(words) ? last : candidates.get(0);
+            line = new CommandLine(
+                    command.usage() + " " + CommandCatalogue.OPTIONS + moreOptions,
+                    words.subList(hasSubcommand ? 2 : 1, words.size()));
+            values = command.bind(line);
+            if (line.has("--watch") && !command.method().equals("GET")) {
+                throw new IllegalArgumentException("--watch works only with read-only commands");
+            }
+        } catch (IllegalArgumentException e) {
+            throw new CommandException(
+                    CommandException.ERROR,
+                    e.getMessage()
+                            + candidates.stream()
+                                    .map(each -> "\nusage: " + each.usage())
+                                    .collect(Collectors.joining()));
+        }
+    }
+
+    /** The parsed options. */
+    public CommandLine line() {
+        return line;
+    }
+
+    /** Sends the request, and prints the response. The names of files are relative to the directory. */
+    public void run(Endpoint node, Path directory, PrintStream out) {
+        if (!command.loss.isEmpty() && !line.has("--force")) {
+            throw CommandException.unconfirmed("--force", Command.fill(command.loss, values) + " would be lost");
+        }
+        Consumer<String> progress = text -> {
+            if (!text.isEmpty() && !line.has("--json")) {
+                out.println(text);
+            }
+        };
+        try {
+            Endpoint.Request request = request(node, directory, progress);
+            String text = send(node, request, progress);
+            if (line.has("--json")) {
+                out.println(text);
+            }
+            Map<String, Object> response = Json.parse(text);
+            boolean succeeded = response.entrySet().containsAll(command.success.entrySet());
+            if (!line.has("--json") && (succeeded || !request.isStreamed())) {
+                command.after.accept(values, response);
+                ResponseTable.printAll(command.tables, response, out);
+            }
+            if (!succeeded) {
+                // A stream has status 200 even if it ends with a problem.
+                throw new CommandException(
+                        CommandException.FAILED,
+                        Objects.toString(response.getOrDefault("summary", response.get("detail")), ""));
+            }
+        } catch (IllegalArgumentException | IOException e) {
+            throw new CommandException(CommandException.ERROR, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Endpoint.Request request(Endpoint node, Path directory, Consumer<String> progress) throws IOException {
+        // A handler that waits by itself uses at most three quarters of the request's time.
+        Optional<Duration> timeout = values.get("--wait") instanceof Long millis
+                ? Optional.of(Duration.ofMillis(millis * 4 / 3).plusSeconds(10))
+                : line.duration("--wait");
+        Optional<FeatureZip> feature = Optional.empty();
+        // Otherwise some servers wait for a body.
+        Optional<byte[]> body = command.method().startsWith("P") ? Optional.of(new byte[0]) : Optional.empty();
+        if (values.get("FILE") instanceof String file) {
+            feature = Optional.of(new FeatureZip(directory, file, line.values("--repository"), progress));
+            body = node.isInContainer() ? body : Optional.of(feature.get().bytes());
+        } else if (command.body.startsWith("{")) {
+            body = Command.fillJson(Json.parse(command.body), values).map(Json::write);
+        } else if (values.get(command.body) instanceof String text) {
+            body = Optional.of(
+                    text.equals("-") && !node.isInContainer()
+                            ? System.in.readAllBytes()
+                            : text.getBytes(StandardCharsets.UTF_8));
+        }
+        line.value("--group").ifPresent(name -> values.put("GROUP", name));
+        if (command.request.contains("{GROUP}") && !values.containsKey("GROUP")) {
+            values.put("GROUP", onlyGroup(node, timeout, progress));
+        }
+        return new Endpoint.Request(command.method(), command.target(values), body, feature, timeout);
+    }
+
+    private static String onlyGroup(Endpoint node, Optional<Duration> timeout, Consumer<String> progress)
+            throws IOException {
+        List<String> names = new ArrayList<>();
+        String text = send(node, new Endpoint.Request("GET", "/v1/groups", timeout), progress);
+        for (Object group : (List<?>) Json.parse(text).getOrDefault("groups", List.of())) {
+            names.add(String.valueOf(((Map<?, ?>) group).get("name")));
+        }
+        if (names.size() != 1) {
+            throw new IllegalArgumentException(
+                    names.isEmpty()
+                            ? "the node is not in any group: run 'status' there to see why"
+                            : "specify a group with --group: " + String.join(", ", names));
+        }
+        return names.get(0);
+    }
+
+    /** Returns a successful response, without its lines of progress. */
+    private static String send(Endpoint node, Endpoint.Request request, Consumer<String> progress) throws IOException {
+        StringBuilder text = new StringBuilder();
+        try {
+            int status = node.send(request, next -> {
+                if (next.startsWith("{\"progress\":") && next.endsWith("}")) {
+                    progress.accept(String.valueOf(Json.parse(next).get("progress")));
+                } else {
+                    text.append(next);
+                }
+            });
+            if (status != Endpoint.OK) {
+                throw refusal(status, text.toString());
+            } else if (!text.toString().endsWith("}")) {
+                throw new IOException("the response is incomplete, or is not JSON");
+            }
+            return text.toString();
+        } catch (IOException e) {
+            String advice = request.isStreamed()
+                    ? "if the deployment has begun, 'feature history' shows its result"
+                    : "check that the node is running, or run 'consort doctor'";
+            throw new IOException(
+                    "no answer from " + node + " (" + e.getMessage() + "): " + advice
+                            + (request.method().equals("GET") || e instanceof ConnectException
+                                    ? ""
+                                    : ". The request may have been executed"),
+                    e);
+        }
+    }
+
+    private static CommandException refusal(int status, String text) {
+        Map<String, Object> problem = text.startsWith("{") ? Json.parse(text) : Map.of();
+        String detail = String.valueOf(problem.getOrDefault("detail", text));
+        if (problem.get("confirm") instanceof String option) {
+            return CommandException.unconfirmed(option, detail);
+        } else if (status == Problem.UNAUTHORIZED) {
+            // The JDK drops the text of this status if the request had a body.
+            detail = (detail.isEmpty() ? "the node requires a token" : detail) + " (pass one with --token FILE)";
+        } else if (problem.containsKey("reason")) {
+            detail += " (" + problem.get("reason") + ")";
+        }
+        return new CommandException(CommandException.FAILED, detail);
+    }
+}

@@ -1,0 +1,148 @@
+package org.consort.commands;
+
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.consort.spi.Role;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Calls the routes within the container, with all rights. Only for users of its shell or its admin socket, who control the process anyway.
+ *
+ * @param node the services of this node
+ * @param isDisconnected whether the user has gone
+ */
+public record LocalEndpoint(NodeServices node, BooleanSupplier isDisconnected) implements Endpoint {
+
+    private static final Logger AUDIT = LoggerFactory.getLogger("org.consort.http.audit");
+    private static final int BODY_LIMIT_BYTES = 16 << 20;
+
+    @Override
+    public boolean isInContainer() {
+        return true;
+    }
+
+    @Override
+    public int send(Request request, Consumer<String> lines) throws IOException {
+        byte[] body = request.body().orElse(new byte[0]);
+        return send(request, new ByteArrayInputStream(body), body.length, lines);
+    }
+
+    /** Executes a request whose body is still arriving. */
+    public int send(Request request, InputStream body, int bodyBytes, Consumer<String> lines) throws IOException {
+        ApiResponse response = respond(new LocalCaller(request, body, isDisconnected), bodyBytes);
+        try (OutputStream out = Endpoint.splitLines(lines)) {
+            if (response.content() instanceof StreamedBody stream) {
+                stream.run(out);
+            } else {
+                out.write(Json.write(response.content()));
+            }
+        }
+        return response.status();
+    }
+
+    private ApiResponse respond(LocalCaller caller, int bodyBytes) throws IOException {
+        try {
+            String[] target = caller.request.target().split("\\?", 2);
+            Routes.Found found = new Routes(List.of()).find(caller.request.method(), target[0]);
+            Route route = found.route();
+            int length = route.load() == Route.Load.UPLOAD ? 0 : bodyBytes;
+            if (length > BODY_LIMIT_BYTES) {
+                throw new Problem(Problem.TOO_LARGE, "too-large", "the request exceeds the limit of 16 MiB");
+            }
+            byte[] body = new byte[length];
+            new DataInputStream(caller.input).readFully(body);
+            if (!route.method().equals("GET") && route.role() == Role.OPERATE) {
+                AUDIT.info("{}", caller);
+            } else if (!route.method().equals("GET")) {
+                AUDIT.debug("{}", caller);
+            }
+            ApiResponse response = route.handler()
+                    .response(new ApiRequest(caller, found, target.length > 1 ? target[1] : "", body, node));
+            return response.content() instanceof PendingBody pending ? await(pending) : response;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Refusals.unknown("the command was interrupted, or its client has disconnected")
+                    .response();
+        } catch (RuntimeException e) {
+            return Problem.of(e).response();
+        }
+    }
+
+    /** A user who has gone must not get a lock. */
+    private ApiResponse await(PendingBody pending) throws InterruptedException {
+        CountDownLatch known = new CountDownLatch(1);
+        var unused = pending.response().whenComplete((response, failure) -> known.countDown());
+        try {
+            for (boolean isKnown = false; !isKnown; ) {
+                isKnown = known.await(1, TimeUnit.SECONDS);
+                if (isDisconnected.getAsBoolean()) {
+                    throw new InterruptedException();
+                }
+            }
+            return pending.response().join();
+        } catch (InterruptedException e) {
+            pending.giveUp().run();
+            throw e;
+        }
+    }
+
+    /** Other bundles can't implement a caller that counts as local. */
+    record LocalCaller(Request request, InputStream input, BooleanSupplier isDisconnected) implements Caller {
+        @Override
+        public boolean isAuthenticated() {
+            return true;
+        }
+
+        @Override
+        public boolean hasRole(Role role) {
+            return true;
+        }
+
+        @Override
+        public boolean isOwn() {
+            return true;
+        }
+
+        @Override
+        public boolean isFromPage() {
+            return false;
+        }
+
+        @Override
+        public boolean isAbandoned() {
+            return isDisconnected.getAsBoolean();
+        }
+
+        @Override
+        public void audit(String what) {
+            AUDIT.info("{} {}", this, what);
+        }
+
+        @Override
+        public Duration timeout() {
+            return request.timeout().orElse(Duration.ofSeconds(30));
+        }
+
+        @Override
+        public <T> CompletableFuture<T> within(CompletableFuture<T> future, Duration time) {
+            return future.copy().orTimeout(time.toNanos(), TimeUnit.NANOSECONDS);
+        }
+
+        /** Without the query, which may contain keys of data. */
+        @Override
+        public String toString() {
+            return "client=local " + request.method() + " " + request.target().replaceFirst("\\?.*", "");
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package org.consort.commands;
+
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Prints a response. A table is described by its columns: {@code name}, {@code name=path.in.response} or {@code name=one|other}. Before them,
+ * with a colon, is the field that has the rows. {@code = field} prints a text with its lines. Semicolons separate tables.
+ */
+final class ResponseTable {
+
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
+    private static final String NOTHING = "-";
+    private static final String TAB = " ".repeat(4);
+
+    private final boolean whole;
+    private final String rows;
+    private final List<String> columns;
+
+    ResponseTable(String shown) {
+        this.whole = shown.startsWith("=");
+        int colon = shown.indexOf(':');
+        this.rows = shown.substring(0, Math.max(0, colon));
+        String names = shown.substring(colon + 1).replaceFirst("^=", "").strip();
+        this.columns = names.isEmpty() ? List.of() : List.of(names.split(" +"));
+    }
+
+    /** Prints the first table of a command, and the others unless they are empty. */
+    static void printAll(String shown, Object response, PrintStream out) {
+        String[] tables = shown.split("; ", -1);
+        new ResponseTable(tables[0]).print(response, out);
+        for (int i = 1; i < tables.length; i++) {
+            ResponseTable table = new ResponseTable(tables[i]);
+            if (!table.whole && table.rows.isEmpty()
+                    || !text(at(response, table.whole ? table.columns.get(0) : table.rows))
+                            .isEmpty()) {
+                out.println();
+                table.print(response, out);
+            }
+        }
+    }
+
+    void print(Object response, PrintStream out) {
+
+        if (whole) {
+            Stream.of(columns.get(0).split("\\|"))
+                    .flatMap(place -> at(response, place).toString().lines())
+                    .forEach(line -> out.println(text(line.replace("\t", TAB))));
+            return;
+        }
+        Object content = rows.isEmpty() ? List.of(response) : at(response, rows);
+        if (content instanceof Map<?, ?> map) {
+            TextTable table = new TextTable(List.of("name", "value"));
+            map.forEach((name, value) -> table.row(List.of(text(name), text(value))));
+            table.print(out);
+            return;
+        }
+        TextTable table = new TextTable(
+                columns.stream().map(column -> column.replaceFirst("=.*", "")).toList());
+        for (Object row : content instanceof List<?> list ? list : List.of()) {
+            table.row(columns.stream().map(column -> cell(row, column)).toList());
+        }
+        table.print(out);
+    }
+
+    /** The value of the first field that has one. */
+    private static String cell(Object row, String column) {
+        for (String place : column.substring(column.indexOf('=') + 1).split("\\|")) {
+            String text = text(at(row, place));
+            if (!text.isEmpty()) {
+                return text;
+            }
+        }
+        return NOTHING;
+    }
+
+    private static Object at(Object from, String place) {
+        Object found = from;
+        for (String name : place.split("\\.")) {
+            Object inner = found instanceof Map<?, ?> map ? map.get(name) : null;
+            if (inner == null) {
+                return "";
+            }
+            found = inner;
+        }
+        return found;
+    }
+
+    /** Makes a text one line without control characters, since a text from others must not control the terminal. */
+    private static String text(Object value) {
+        List<String> parts = new ArrayList<>();
+        if (value instanceof Map<?, ?> map) {
+            map.forEach((name, each) -> parts.add(name + "=" + text(each)));
+        } else if (value instanceof List<?> list) {
+            list.forEach(each -> parts.add(text(each)));
+        } else {
+            parts.add(value.toString());
+        }
+        return CONTROL.matcher(String.join(" ", parts)).replaceAll(".");
+    }
+}
