@@ -67,7 +67,7 @@ public final class DemoMember implements GroupListener {
         link.send("hello " + settings.get("member"));
         this.handling = control.register(TYPE, text);
         this.listening = group.listen(this);
-        link.open(this::execute, this::leaveWithDriver);
+        link.open(this::execute, this::stopWithDriver);
     }
 
     /** Closes the connection to the driver. */
@@ -116,12 +116,12 @@ public final class DemoMember implements GroupListener {
         try {
             return DriverConnection.dial(socket);
         } catch (IOException e) {
-            leaveWithDriver();
+            stopWithDriver();
             throw e;
         }
     }
 
-    private void leaveWithDriver() {
+    private void stopWithDriver() {
         if (stays) {
             return;
         }
@@ -178,7 +178,7 @@ public final class DemoMember implements GroupListener {
 
     private void report() {
         HistoryHead head = control.history().head();
-        link.send("report " + head.count() + " " + head.hash() + " " + text.size() + " " + text.doubles() + " "
+        link.send("report " + head.count() + " " + head.hash() + " " + text.size() + " " + text.duplicates() + " "
                 + digest());
     }
 

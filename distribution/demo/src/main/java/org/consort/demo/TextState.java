@@ -25,7 +25,7 @@ final class TextState implements InlineHandler {
     static final byte DOUBLE = 2;
 
     private final ConcurrentMap<Integer, byte[]> lines = new ConcurrentHashMap<>();
-    private final AtomicLong doubles = new AtomicLong();
+    private final AtomicLong duplicates = new AtomicLong();
     private final DeliveryGaps gaps;
 
     TextState(DeliveryGaps gaps) {
@@ -49,7 +49,7 @@ final class TextState implements InlineHandler {
         gaps.delivered(System.nanoTime());
         boolean added = lines.putIfAbsent(number, text) == null;
         if (!added) {
-            doubles.incrementAndGet();
+            duplicates.incrementAndGet();
         }
         return ByteBuffer.wrap(new byte[] {added ? ADDED : DOUBLE});
     }
@@ -58,7 +58,7 @@ final class TextState implements InlineHandler {
     public ByteBuffer snapshot() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeLong(doubles.get());
+            out.writeLong(duplicates.get());
             out.writeInt(lines.size());
             for (int number : numbers().stream().toArray()) {
                 byte[] text = text(number);
@@ -76,7 +76,7 @@ final class TextState implements InlineHandler {
     public void restore(ByteBuffer state) {
         gaps.interrupted();
         lines.clear();
-        doubles.set(state.hasRemaining() ? state.getLong() : 0);
+        duplicates.set(state.hasRemaining() ? state.getLong() : 0);
         int count = state.hasRemaining() ? state.getInt() : 0;
         for (int i = 0; i < count; i++) {
             int number = state.getInt();
@@ -90,8 +90,8 @@ final class TextState implements InlineHandler {
         return lines.size();
     }
 
-    long doubles() {
-        return doubles.get();
+    long duplicates() {
+        return duplicates.get();
     }
 
     boolean has(int number) {

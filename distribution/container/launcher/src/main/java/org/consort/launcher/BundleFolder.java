@@ -57,7 +57,7 @@ final class BundleFolder {
         }
         for (Map.Entry<Path, Integer> each : wanted.entrySet()) {
             if (each.getValue() <= level) {
-                take(each.getKey(), each.getValue(), known.get(location(each.getKey())));
+                install(each.getKey(), each.getValue(), known.get(location(each.getKey())));
             }
         }
     }
@@ -97,7 +97,7 @@ final class BundleFolder {
         return Version.parse(name.find() ? name.group(1) : "0");
     }
 
-    private void take(Path jar, int level, @Nullable Bundle present) throws IOException, BundleException {
+    private void install(Path jar, int level, @Nullable Bundle present) throws IOException, BundleException {
         // Sets the level before the installation where possible, since each later change of it writes a file.
         context.getBundle(Constants.SYSTEM_BUNDLE_LOCATION)
                 .adapt(FrameworkStartLevel.class)

@@ -26,7 +26,7 @@ final class LogBridge extends AppenderBase<ILoggingEvent> {
 
     private final ServiceTracker<LogService, LogService> services;
     private final ServiceTracker<LogReaderService, LogReaderService> readers;
-    private final ThreadLocal<Boolean> passing = ThreadLocal.withInitial(() -> false);
+    private final ThreadLocal<Boolean> forwarding = ThreadLocal.withInitial(() -> false);
 
     LogBridge(BundleContext context) {
         this.services = new ServiceTracker<>(context, LogService.class, null);
@@ -35,7 +35,7 @@ final class LogBridge extends AppenderBase<ILoggingEvent> {
             public @Nullable LogReaderService addingService(ServiceReference<LogReaderService> reference) {
                 LogReaderService reader = super.addingService(reference);
                 if (reader != null) {
-                    reader.addLogListener(LogBridge.this::pass);
+                    reader.addLogListener(LogBridge.this::forward);
                 }
                 return reader;
             }
@@ -55,7 +55,7 @@ final class LogBridge extends AppenderBase<ILoggingEvent> {
 
     @Override
     protected void append(ILoggingEvent event) {
-        if (event.getLevel().isGreaterOrEqual(Level.ERROR) && !passing.get()) {
+        if (event.getLevel().isGreaterOrEqual(Level.ERROR) && !forwarding.get()) {
             LogService service = services.getService();
             if (service != null) {
                 service.getLogger(event.getLoggerName()).error(event.getFormattedMessage());
@@ -63,13 +63,13 @@ final class LogBridge extends AppenderBase<ILoggingEvent> {
         }
     }
 
-    private void pass(LogEntry entry) {
+    private void forward(LogEntry entry) {
         if (entry.getBundle().getBundleId() == Constants.SYSTEM_BUNDLE_ID
                 && !entry.getLoggerName().startsWith(EVENTS)) {
             return;
         }
         org.slf4j.Logger log = LoggerFactory.getLogger(entry.getBundle().getSymbolicName());
-        passing.set(true);
+        forwarding.set(true);
         try {
             switch (entry.getLogLevel()) {
                 case AUDIT, ERROR -> log.error(entry.getMessage(), entry.getException());
@@ -79,7 +79,7 @@ final class LogBridge extends AppenderBase<ILoggingEvent> {
                 case TRACE -> log.trace(entry.getMessage(), entry.getException());
             }
         } finally {
-            passing.set(false);
+            forwarding.set(false);
         }
     }
 }

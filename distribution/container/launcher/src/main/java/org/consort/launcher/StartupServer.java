@@ -26,7 +26,7 @@ final class StartupServer implements Closeable {
     private static final int MOST_CLIENTS = 64;
 
     private static final int PIECE_BYTES = 4096;
-    private static final long LOOK_MILLIS = 1000;
+    private static final long POLL_MILLIS = 1000;
 
     private static final String WHY =
             "the node is starting: its HTTP server opens when its groups have formed; 'consort status' shows the progress";
@@ -66,7 +66,7 @@ final class StartupServer implements Closeable {
             listener.bind(address()).configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
             // If the file is deleted, no HTTP server will open.
             while (!thread.isInterrupted() && Files.exists(configuration)) {
-                selector.select(this::serve, LOOK_MILLIS);
+                selector.select(this::serve, POLL_MILLIS);
             }
             for (SelectionKey key : selector.keys()) {
                 key.channel().close();

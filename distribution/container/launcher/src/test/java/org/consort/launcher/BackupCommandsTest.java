@@ -122,7 +122,7 @@ class BackupCommandsTest {
         Group restored = start("new");
 
         assertThrows(CompletionException.class, restored.joined()::join);
-        assertSays("clock is too far behind", restored.stateDetail());
+        assertContains("clock is too far behind", restored.stateDetail());
     }
 
     @Test
@@ -165,7 +165,7 @@ class BackupCommandsTest {
         Group other = start("new", address());
 
         assertThrows(CompletionException.class, other.joined()::join);
-        assertSays("already running", other.stateDetail());
+        assertContains("already running", other.stateDetail());
     }
 
     @Test
@@ -175,11 +175,11 @@ class BackupCommandsTest {
         byte[] flipped = good.clone();
         flipped[good.length / 2] ^= 1;
         for (byte[] bad : List.of(flipped, Arrays.copyOf(good, good.length - 32), new byte[0])) {
-            assertSays("damaged", run(1, "restore", Files.write(folder.resolve("bad"), bad), "--to", log("new")));
+            assertContains("damaged", run(1, "restore", Files.write(folder.resolve("bad"), bad), "--to", log("new")));
             assertFalse(Files.exists(log("new")));
         }
-        assertSays("not empty", run(1, "restore", file, "--to", log("old")));
-        assertSays("already exists", run(1, "log", "export", log("old"), "--to", file));
+        assertContains("not empty", run(1, "restore", file, "--to", log("old")));
+        assertContains("already exists", run(1, "log", "export", log("old"), "--to", file));
         assertArrayEquals(good, Files.readAllBytes(file));
 
         run(0, "log", "verify", log("old"));
@@ -190,7 +190,7 @@ class BackupCommandsTest {
                             .orElseThrow(),
                     good);
         }
-        assertSays("damaged", run(1, "log", "verify", log("old")));
+        assertContains("damaged", run(1, "log", "verify", log("old")));
     }
 
     @Test
@@ -199,12 +199,12 @@ class BackupCommandsTest {
         long last = put(large) - database.tokenBase();
         group.get(Runnable.class).run();
         group.leave().join();
-        assertSays("at log index " + (last + 1), group.stateDetail());
+        assertContains("at log index " + (last + 1), group.stateDetail());
         stop_all();
 
-        assertSays((last + 1) + " message to=faulty from=old", run(0, "log", "dump", log("old")));
-        assertSays("eHh4".repeat(200_000), run(0, "log", "export", log("old")));
-        assertSays("c2F2ZWQ=", run(0, "log", "export", log("old"), "--until", last - 1));
+        assertContains((last + 1) + " message to=faulty from=old", run(0, "log", "dump", log("old")));
+        assertContains("eHh4".repeat(200_000), run(0, "log", "export", log("old")));
+        assertContains("c2F2ZWQ=", run(0, "log", "export", log("old"), "--until", last - 1));
         run(0, "log", "export", log("old"), "--until", last, "--to", folder.resolve("export"));
         restore(folder.resolve("export"), "new");
         assertEquals(large, value(database));
@@ -220,11 +220,11 @@ class BackupCommandsTest {
             }
         });
         put("meanwhile");
-        assertSays(
+        assertContains(
                 "in progress",
                 assertThrows(CompletionException.class, () -> backup("busy")).toString());
         failure.complete("no space");
-        assertSays(
+        assertContains(
                 "no space",
                 assertThrows(CompletionException.class, stalled::join).toString());
         run(0, "log", "verify", backup("next"));
@@ -310,7 +310,7 @@ class BackupCommandsTest {
         return said;
     }
 
-    private static void assertSays(String part, String text) {
+    private static void assertContains(String part, String text) {
         assertTrue(text.contains(part), text);
     }
 

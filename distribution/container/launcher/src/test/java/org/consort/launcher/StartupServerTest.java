@@ -103,7 +103,7 @@ class StartupServerTest {
     }
 
     @Test
-    void who_says_nothing_keeps_nobody_waiting_and_the_port_is_free_at_once() throws IOException {
+    void a_silent_client_delays_nobody_and_the_port_is_free_at_once() throws IOException {
         int port = freePort();
         StartupServer open = open(configure(port));
         try (Socket silent = connect(port)) {

@@ -26,7 +26,7 @@ final class ContainerHealth {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** Parts start one after the other: what is missing now may be there in a moment. */
-    private static final long HOPELESS_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final Supplier<List<Group>> groups;
     private final Supplier<List<Problems.Problem>> problems;
@@ -52,23 +52,23 @@ final class ContainerHealth {
     /** Checks until the container is healthy, a problem is permanent, or the time is over. Meanwhile prints what it is waiting for. */
     ContainerHealth await(Duration timeout, PrintStream progress) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
-        String told = "";
-        look();
-        long hopeful = System.nanoTime();
-        while (!isGood() && System.nanoTime() < deadline && System.nanoTime() - hopeful < HOPELESS_NANOS) {
+        String printed = "";
+        check();
+        long lastTransientNanos = System.nanoTime();
+        while (!isGood() && System.nanoTime() < deadline && System.nanoTime() - lastTransientNanos < GRACE_NANOS) {
             if (!needsOperator()) {
-                hopeful = System.nanoTime();
+                lastTransientNanos = System.nanoTime();
             }
             String waiting = waitingFor();
-            if (!waiting.isEmpty() && !waiting.equals(told)) {
+            if (!waiting.isEmpty() && !waiting.equals(printed)) {
                 progress.println(waiting);
-                told = waiting;
+                printed = waiting;
             }
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
             LockSupport.parkNanos(POLL_NANOS);
-            look();
+            check();
         }
         return this;
     }
@@ -79,7 +79,7 @@ final class ContainerHealth {
     }
 
     /** A group that works may still have a warning, for example that its disk fails. */
-    private boolean isWell(Group group) {
+    private boolean isHealthy(Group group) {
         Group.Status status = group.status();
         return status.state() == Group.State.ACTIVE
                 && status.conditions().stream()
@@ -142,7 +142,7 @@ final class ContainerHealth {
         });
     }
 
-    private void look() {
+    private void check() {
         seen = groups.get();
         List<Problems.Problem> found = new ArrayList<>(problems.get());
         if (seen.isEmpty() && found.isEmpty()) {
@@ -158,7 +158,7 @@ final class ContainerHealth {
         wrong = List.copyOf(found);
         isGood = wrong.isEmpty()
                 && active.size() == seen.size()
-                && active.stream().allMatch(this::isWell);
+                && active.stream().allMatch(this::isHealthy);
     }
 
     private Optional<String> featureProblem(Group group) {
@@ -179,7 +179,7 @@ final class ContainerHealth {
 
     private String waitingFor() {
         return seen.stream()
-                .filter(group -> !isWell(group))
+                .filter(group -> !isHealthy(group))
                 .findFirst()
                 .map(group -> group.name() + ": " + group.state()
                         + (group.stateDetail().isEmpty() ? "" : ", " + group.stateDetail()))

@@ -29,10 +29,10 @@ public final class DeferredHttpStart {
     static final String PID = "org.consort.http";
 
     private static final Logger LOG = LoggerFactory.getLogger(DeferredHttpStart.class);
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** Members that start together join one after the other. A view that has not changed for this long is taken for the last one. */
-    private static final long CALM_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long STABLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** If a group does not form, the server starts after this time, so that users can find out why. */
     private static final long LATEST_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -72,9 +72,9 @@ public final class DeferredHttpStart {
 
     private void startWhenSettled() {
         long began = System.nanoTime();
-        long calmSince = began;
+        long stableSince = began;
         List<Long> before = List.of();
-        while (System.nanoTime() - began < LATEST_NANOS && System.nanoTime() - calmSince < CALM_NANOS) {
+        while (System.nanoTime() - began < LATEST_NANOS && System.nanoTime() - stableSince < STABLE_NANOS) {
             List<Group> all = node.groups();
             List<Long> views = all.stream()
                     .map(group -> group.status().view().map(View::number).orElse(0L))
@@ -82,10 +82,10 @@ public final class DeferredHttpStart {
             if (views.isEmpty()
                     || !views.equals(before)
                     || all.stream().anyMatch(group -> group.state() != Group.State.ACTIVE)) {
-                calmSince = System.nanoTime();
+                stableSince = System.nanoTime();
             }
             before = views;
-            LockSupport.parkNanos(LOOK_NANOS);
+            LockSupport.parkNanos(POLL_NANOS);
         }
         try {
             if (!stopped) {

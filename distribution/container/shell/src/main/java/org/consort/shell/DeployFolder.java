@@ -46,11 +46,11 @@ public final class DeployFolder implements ArtifactInstaller {
     public DeployFolder(BundleContext context) throws IOException {
         this.context = context;
         this.copies = Files.createDirectories(context.getDataFile("deployed").toPath());
-        forgetGone();
+        uninstallDeleted();
     }
 
     /** Uninstalls bundles whose files were deleted while the container was stopped. File Install does not know about them. */
-    private void forgetGone() {
+    private void uninstallDeleted() {
         String home = context.getProperty("consort.home");
         if (home == null) {
             return;
@@ -89,7 +89,7 @@ public final class DeployFolder implements ArtifactInstaller {
         String file = artifact.getName();
         try {
             JarHeader header = JarHeader.read(jar);
-            take(jar, header);
+            deploy(jar, header);
             names(file, Optional.of(header.name()));
             problems.remove(file);
         } catch (IOException | BundleException | RuntimeException e) {
@@ -105,7 +105,7 @@ public final class DeployFolder implements ArtifactInstaller {
         return text.replaceAll("trial\\.", "").replaceAll("\\s+", " ");
     }
 
-    private void take(Path jar, JarHeader header) throws IOException, BundleException {
+    private void deploy(Path jar, JarHeader header) throws IOException, BundleException {
         Optional<Bundle> present = find(header.name());
         Path copy = copies.resolve(header.name() + ".jar");
         boolean deployed = Files.exists(copy);

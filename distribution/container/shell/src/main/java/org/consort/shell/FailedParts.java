@@ -28,18 +28,18 @@ import org.slf4j.LoggerFactory;
 public final class FailedParts {
 
     private static final Logger LOG = LoggerFactory.getLogger(FailedParts.class);
-    private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final int MOST_LOOKS = 64;
+    private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final int MAX_RETRY_INTERVAL = 64;
 
     private final ServiceComponentRuntime components;
     private final ConfigurationAdmin configurations;
     private final Thread thread = new Thread(this::run, "consort-retry");
     /** How often a part was found failed, by PID. */
-    private final Map<String, Integer> looks = new HashMap<>();
+    private final Map<String, Integer> failedChecks = new HashMap<>();
 
     private volatile boolean stopped;
 
-    /** Starts to look, on a separate thread. */
+    /** Starts to poll, on a separate thread. */
     @Activate
     public FailedParts(@Reference ServiceComponentRuntime components, @Reference ConfigurationAdmin configurations) {
         this.components = components;
@@ -48,7 +48,7 @@ public final class FailedParts {
         thread.start();
     }
 
-    /** Stops looking. */
+    /** Stops polling. */
     @Deactivate
     public void stop() {
         stopped = true;
@@ -57,14 +57,14 @@ public final class FailedParts {
 
     private void run() {
         while (!stopped) {
-            LockSupport.parkNanos(LOOK_NANOS);
+            LockSupport.parkNanos(POLL_NANOS);
             if (!stopped) {
-                look();
+                check();
             }
         }
     }
 
-    private void look() {
+    private void check() {
         Map<String, String> failed = new HashMap<>();
         for (ComponentDescriptionDTO description : components.getComponentDescriptionDTOs()) {
             if (description.name.startsWith("org.consort.")) {
@@ -76,11 +76,11 @@ public final class FailedParts {
                 }
             }
         }
-        looks.keySet().retainAll(failed.keySet());
+        failedChecks.keySet().retainAll(failed.keySet());
         failed.forEach((pid, why) -> {
-            // At the 2nd look, the 4th, the 8th, and so on; then at every 64th.
-            int count = looks.merge(pid, 1, Integer::sum);
-            if (count > 1 && (Integer.bitCount(count) == 1 || count % MOST_LOOKS == 0)) {
+            // At the 2nd check, the 4th, the 8th, and so on; then at every 64th.
+            int count = failedChecks.merge(pid, 1, Integer::sum);
+            if (count > 1 && (Integer.bitCount(count) == 1 || count % MAX_RETRY_INTERVAL == 0)) {
                 LOG.info("restarting {} after it failed: {}", pid, why);
                 restart(pid);
             }

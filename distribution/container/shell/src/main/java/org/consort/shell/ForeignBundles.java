@@ -29,7 +29,7 @@ final class ForeignBundles {
             if (bundle.getState() == Bundle.INSTALLED && isDue(bundle) && !isOfFeature(bundle)) {
                 found.add(new Problems.Problem(unresolved(bundle), false));
             } else if (bundle.getState() == Bundle.ACTIVE) {
-                unoffered(bundle).ifPresent(text -> found.add(new Problems.Problem(text, false)));
+                missingService(bundle).ifPresent(text -> found.add(new Problems.Problem(text, false)));
             }
         }
         return found;
@@ -54,7 +54,7 @@ final class ForeignBundles {
     }
 
     /** A bundle that was compiled against an SPI of Consort, but has nothing that could register a service. */
-    private static Optional<String> unoffered(Bundle bundle) {
+    private static Optional<String> missingService(Bundle bundle) {
         Dictionary<String, String> headers = bundle.getHeaders("");
         String imports = String.valueOf(headers.get(Constants.IMPORT_PACKAGE));
         boolean runs = headers.get(COMPONENTS) != null || headers.get(Constants.BUNDLE_ACTIVATOR) != null;

@@ -88,7 +88,7 @@ public final class Problems {
      */
     record Problem(String text, boolean lasting) {
 
-        /** What has it: the text begins with its name. */
+        /** The affected component: the text begins with its name. */
         String part() {
             return text.replaceFirst(": .*", "");
         }
@@ -118,7 +118,7 @@ public final class Problems {
         found.addAll(unreadFiles());
         found.addAll(misnamed());
         deploy.problems().forEach(text -> found.add(new Problem(text, false)));
-        unheard(known)
+        unusedPids(known)
                 .forEach(pid -> found.add(new Problem(
                         "configuration '" + pid + "' is not used by any component; closest match: "
                                 + String.join(", ", NameSuggestions.to(pid, known)),
@@ -153,7 +153,7 @@ public final class Problems {
         return ConfigurationFiles.problems(Path.of(home, "etc"), pids);
     }
 
-    /** What waits for a part that has failed says nothing new beside the reason. */
+    /** Omits the transient problems of a component that has failed. */
     private static List<Problem> withoutConsequences(List<Problem> found) {
         Set<String> failed =
                 found.stream().filter(Problem::lasting).map(Problem::part).collect(Collectors.toSet());
@@ -404,15 +404,15 @@ public final class Problems {
         return ours.isEmpty() ? last : ours;
     }
 
-    private Set<String> unheard(Set<String> known) {
-        Set<String> unheard = new HashSet<>();
+    private Set<String> unusedPids(Set<String> known) {
+        Set<String> unusedPids = new HashSet<>();
         for (Configuration each : configurations("(service.pid=" + OURS + "*)")) {
             String pid = each.getFactoryPid() == null ? each.getPid() : each.getFactoryPid();
             if (!known.contains(pid)) {
-                unheard.add(pid);
+                unusedPids.add(pid);
             }
         }
-        return unheard;
+        return unusedPids;
     }
 
     private List<Configuration> configurations(String filter) {

@@ -30,7 +30,7 @@ final class ShellSocket {
     /** The command that {@code consort start} runs first. */
     private static final String FIRST_COMMAND = "consort:status";
 
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final CommandProcessor processor;
     private final NodeServices node;
@@ -70,7 +70,7 @@ final class ShellSocket {
         try (CommandSession session = processor.createSession(InputStream.nullInputStream(), nowhere, nowhere)) {
             while (server.isOpen()
                     && !(session.get(".commands") instanceof Collection<?> known && known.contains(FIRST_COMMAND))) {
-                LockSupport.parkNanos(LOOK_NANOS);
+                LockSupport.parkNanos(POLL_NANOS);
             }
         }
     }

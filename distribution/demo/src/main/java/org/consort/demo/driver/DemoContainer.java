@@ -74,7 +74,7 @@ final class DemoContainer {
     }
 
     /** Asks it to stop gracefully. */
-    void ask() {
+    void terminate() {
         process.destroy();
     }
 

@@ -40,7 +40,7 @@ final class DemoResult {
         measurements.add(String.format(Locale.ROOT, "formed       in %.2f s from the start of the processes", seconds));
     }
 
-    void fed(LineFeeder feeder, long nanos) {
+    void recordSubmissions(LineFeeder feeder, long nanos) {
         measurements.add(String.format(
                 Locale.ROOT,
                 "throughput   %s in %.1f s: %,.1f per second, limited by the input rate",

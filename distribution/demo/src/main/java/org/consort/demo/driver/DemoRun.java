@@ -41,7 +41,7 @@ final class DemoRun implements AutoCloseable {
     private final BlockingQueue<DriverMessage> messages = new LinkedBlockingQueue<>();
     private final Map<String, DriverConnection> connections = new java.util.concurrent.ConcurrentHashMap<>();
     private final Map<String, ObservedMember> members = new LinkedHashMap<>();
-    private final List<Unsure> unsure = new ArrayList<>();
+    private final List<Unsure> inDoubt = new ArrayList<>();
     private int missing;
     private volatile boolean interrupted;
     private long askedNanos;
@@ -82,7 +82,7 @@ final class DemoRun implements AutoCloseable {
     }
 
     /** Starts the next container. */
-    ObservedMember enter(Options options, String name) throws IOException {
+    ObservedMember startMember(Options options, String name) throws IOException {
         DemoContainer container = DemoContainer.start(options.base(), name, workspace.home(members.size(), name));
         ObservedMember member = new ObservedMember(container);
         members.put(name, member);
@@ -94,7 +94,7 @@ final class DemoRun implements AutoCloseable {
      *
      * @throws DemoFailure if it does not hold in time, or if a container ends unexpectedly
      */
-    void until(String what, double seconds, BooleanSupplier condition) throws InterruptedException {
+    void await(String what, double seconds, BooleanSupplier condition) throws InterruptedException {
         long deadline = System.nanoTime() + (long) (seconds * 1e9);
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
@@ -118,20 +118,20 @@ final class DemoRun implements AutoCloseable {
     }
 
     /** Has the members keep running when the driver ends. */
-    void letStay() throws InterruptedException {
+    void detach() throws InterruptedException {
         List<ObservedMember> left = members.values().stream()
-                .filter(member -> member.fate() == ObservedMember.Fate.UNHARMED)
+                .filter(member -> member.fault() == ObservedMember.Fault.NONE)
                 .toList();
         left.forEach(member -> member.answers().clear());
-        left.forEach(member -> member.say("stay"));
-        until(
+        left.forEach(member -> member.send("stay"));
+        await(
                 "the members' confirmation that they keep running",
                 STAY_SECONDS,
                 () -> left.stream().allMatch(member -> member.answers().contains("staying")));
     }
 
     /** Runs the loop for a time. */
-    void linger(double seconds) throws InterruptedException {
+    void runFor(double seconds) throws InterruptedException {
         long end = System.nanoTime() + (long) (seconds * 1e9);
         while (System.nanoTime() < end) {
             step();
@@ -139,15 +139,15 @@ final class DemoRun implements AutoCloseable {
     }
 
     /** A member has died: what became of its lines is in the log of the members that continue without it. */
-    void doubt(ObservedMember dead) {
+    void markInDoubt(ObservedMember dead) {
         dead.forgetOutstanding();
-        feeder.owedBy(dead.name())
-                .forEach(line -> unsure.add(
+        feeder.pendingAt(dead.name())
+                .forEach(line -> inDoubt.add(
                         new Unsure(line, dead.view().self(), dead.view().number())));
     }
 
-    int unsure() {
-        return unsure.size();
+    int inDoubt() {
+        return inDoubt.size();
     }
 
     /** How many lines with an unknown outcome were not in the log. */
@@ -177,9 +177,9 @@ final class DemoRun implements AutoCloseable {
         if (now - askedNanos > ASK_NANOS) {
             askedNanos = now;
             members.values().stream()
-                    .filter(member -> member.fate() == ObservedMember.Fate.UNHARMED)
-                    .forEach(member -> member.say("progress"));
-            askLog();
+                    .filter(member -> member.fault() == ObservedMember.Fault.NONE)
+                    .forEach(member -> member.send("progress"));
+            queryLog();
         }
         checkProcesses();
         screen.show(members.values(), feeder, now);
@@ -201,15 +201,15 @@ final class DemoRun implements AutoCloseable {
                     member.connect(connection);
                 }
             }
-            case "done", "rejected", "unknown" -> conclude(member, parts);
-            case "have" -> settle(parts);
-            case "error" -> screen.tell(member.name() + ": " + message.text());
+            case "done", "rejected", "unknown" -> recordOutcome(member, parts);
+            case "have" -> resolve(parts);
+            case "error" -> screen.printEvent(member.name() + ": " + message.text());
             default -> member.hear(parts, message.text());
         }
     }
 
-    private void conclude(ObservedMember member, String[] parts) {
-        if (member.fate() == ObservedMember.Fate.KILLED) {
+    private void recordOutcome(ObservedMember member, String[] parts) {
+        if (member.fault() == ObservedMember.Fault.KILLED) {
             // Its lines have an unknown outcome already, which the log will decide.
             if (parts[0].equals("done")) {
                 feeder.done(Integer.parseInt(parts[2]), Long.parseLong(parts[3]));
@@ -221,15 +221,15 @@ final class DemoRun implements AutoCloseable {
         switch (parts[0]) {
             case "done" -> feeder.done(line, Long.parseLong(parts[3]));
             case "rejected" -> feeder.retry(line);
-            default -> unsure.add(new Unsure(line, parts[3], member.view().number()));
+            default -> inDoubt.add(new Unsure(line, parts[3], member.view().number()));
         }
     }
 
     /** Once a member has installed a later view without the lost member, it has delivered everything that the lost member ever got into the log. */
-    private void askLog() {
+    private void queryLog() {
         for (ObservedMember member : members.values()) {
             String question = member.isUp()
-                    ? unsure.stream()
+                    ? inDoubt.stream()
                             .filter(each -> member.view().number() > each.view
                                     && !member.view().has(each.identity))
                             .limit(500)
@@ -238,17 +238,17 @@ final class DemoRun implements AutoCloseable {
                             .reduce("", String::concat)
                     : "";
             if (!question.isEmpty()) {
-                member.say("ask" + question);
+                member.send("ask" + question);
                 return;
             }
         }
     }
 
-    private void settle(String[] answers) {
+    private void resolve(String[] answers) {
         for (int at = 1; at < answers.length; at++) {
             String[] pair = answers[at].split("=");
             int line = Integer.parseInt(pair[0]);
-            if (unsure.removeIf(each -> each.line == line)) {
+            if (inDoubt.removeIf(each -> each.line == line)) {
                 if (pair[1].equals("yes")) {
                     feeder.done(line, 0);
                 } else {
@@ -261,7 +261,7 @@ final class DemoRun implements AutoCloseable {
 
     private void checkProcesses() {
         for (ObservedMember member : members.values()) {
-            if (member.fate() != ObservedMember.Fate.KILLED
+            if (member.fault() != ObservedMember.Fault.KILLED
                     && !member.container().isAlive()
                     && !interrupted) {
                 throw new DemoFailure(member.name() + ": the process exited unexpectedly; see "
@@ -284,7 +284,7 @@ final class DemoRun implements AutoCloseable {
     private void accept() {
         try {
             while (server.isOpen()) {
-                greet(server.accept());
+                identify(server.accept());
             }
         } catch (IOException e) {
             if (server.isOpen()) {
@@ -294,7 +294,7 @@ final class DemoRun implements AutoCloseable {
     }
 
     /** The first message names the member. */
-    private void greet(SocketChannel channel) {
+    private void identify(SocketChannel channel) {
         DriverConnection connection = new DriverConnection(channel);
         StringBuilder name = new StringBuilder();
         connection.open(

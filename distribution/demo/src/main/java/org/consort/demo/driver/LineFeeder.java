@@ -58,12 +58,12 @@ final class LineFeeder {
         if (ready.isEmpty()) {
             return;
         }
-        while (!again.isEmpty() && give(ready, again.peek())) {
+        while (!again.isEmpty() && assign(ready, again.peek())) {
             again.remove();
             resubmitted++;
         }
         credit = Math.min(credit + elapsed * pace(), rate);
-        while (credit >= 1 && next < lines.size() && again.isEmpty() && give(ready, next)) {
+        while (credit >= 1 && next < lines.size() && again.isEmpty() && assign(ready, next)) {
             next++;
             credit--;
         }
@@ -74,7 +74,7 @@ final class LineFeeder {
         List<ObservedMember> ready =
                 members.stream().filter(ObservedMember::isUp).toList();
         int end = Math.min(next + BURST, (int) (BURST_CEILING * lines.size()));
-        while (next < end && give(ready, next)) {
+        while (next < end && assign(ready, next)) {
             next++;
         }
     }
@@ -91,13 +91,13 @@ final class LineFeeder {
         return Math.min(rate, Math.max(Math.min(LEAST_RATE, left), left / 2));
     }
 
-    private boolean give(List<ObservedMember> ready, int line) {
+    private boolean assign(List<ObservedMember> ready, int line) {
         for (int tries = 0; tries < ready.size(); tries++) {
             ObservedMember member = ready.get(Math.floorMod(turn++, ready.size()));
             if (member.outstanding() < WINDOW) {
                 owner[line] = member.name();
                 member.outstanding(1);
-                member.say("line " + member.name() + " " + line + " " + lines.get(line));
+                member.send("line " + member.name() + " " + line + " " + lines.get(line));
                 return true;
             }
         }
@@ -122,7 +122,7 @@ final class LineFeeder {
     }
 
     /** Lines that this member has received and not answered. */
-    List<Integer> owedBy(String member) {
+    List<Integer> pendingAt(String member) {
         return java.util.stream.IntStream.range(0, next)
                 .filter(line -> !finished[line] && owner[line].equals(member))
                 .boxed()

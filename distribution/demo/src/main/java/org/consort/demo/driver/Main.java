@@ -43,13 +43,13 @@ public final class Main {
         try (DemoRun run = new DemoRun(workspace, new LineFeeder(text.lines(), Scenario.rate(options, text)), screen)) {
             Thread hook = new Thread(() -> interrupt(run, leave));
             Runtime.getRuntime().addShutdownHook(hook);
-            good = play(options, text, run, result);
+            good = runScenario(options, text, run, result);
             if (run.isInterrupted()) {
                 return false;
             }
             leave.set(options.keepRunning());
             if (options.keepRunning()) {
-                tellHow(options, run);
+                printInstructions(options, run);
             } else {
                 clean(run, leave);
             }
@@ -63,7 +63,7 @@ public final class Main {
         return good;
     }
 
-    private static boolean play(Options options, InputText text, DemoRun run, DemoResult result)
+    private static boolean runScenario(Options options, InputText text, DemoRun run, DemoResult result)
             throws IOException, InterruptedException {
         Screen screen = run.screen();
         try {
@@ -77,7 +77,7 @@ public final class Main {
             result.check(String.valueOf(e.getMessage()), false);
         }
         if (options.keepRunning()) {
-            letStay(run, result);
+            detach(run, result);
         }
         screen.end();
         result.print(screen);
@@ -85,9 +85,9 @@ public final class Main {
         return result.isGood();
     }
 
-    private static void letStay(DemoRun run, DemoResult result) throws InterruptedException {
+    private static void detach(DemoRun run, DemoResult result) throws InterruptedException {
         try {
-            run.letStay();
+            run.detach();
         } catch (DemoFailure e) {
             result.check(String.valueOf(e.getMessage()), false);
         }
@@ -108,10 +108,10 @@ public final class Main {
         }
         try {
             for (ObservedMember member : List.copyOf(run.members())) {
-                if (member.fate() == ObservedMember.Fate.PAUSED) {
+                if (member.fault() == ObservedMember.Fault.PAUSED) {
                     member.container().signal("CONT");
                 }
-                member.container().ask();
+                member.container().terminate();
             }
             for (ObservedMember member : List.copyOf(run.members())) {
                 member.container().end(STOP_SECONDS);
@@ -121,11 +121,11 @@ public final class Main {
         }
     }
 
-    private static void tellHow(Options options, DemoRun run) {
+    private static void printInstructions(Options options, DemoRun run) {
         Path script = options.base().resolve("bin/consort");
         run.screen().print("");
         List<ObservedMember> left = run.members().stream()
-                .filter(member -> member.fate() == ObservedMember.Fate.UNHARMED)
+                .filter(member -> member.fault() == ObservedMember.Fault.NONE)
                 .toList();
         run.screen().print("the group is still running; to query it and to stop it:");
         for (ObservedMember member : left) {

@@ -9,9 +9,9 @@ import org.consort.demo.DriverConnection;
 final class ObservedMember {
 
     /** What the driver has done to it. */
-    enum Fate {
+    enum Fault {
         /** Nothing yet: it is starting, or in the group. */
-        UNHARMED("up"),
+        NONE("up"),
         /** SIGKILL. */
         KILLED("killed"),
         /** SIGSTOP. */
@@ -19,7 +19,7 @@ final class ObservedMember {
 
         private final String word;
 
-        Fate(String word) {
+        Fault(String word) {
             this.word = word;
         }
 
@@ -36,7 +36,7 @@ final class ObservedMember {
      * @param self the member's own identity
      * @param members identities, the oldest first
      */
-    record Told(long number, String self, List<String> members) {
+    record ReportedView(long number, String self, List<String> members) {
         boolean has(String identity) {
             return members.contains(identity);
         }
@@ -52,10 +52,10 @@ final class ObservedMember {
 
     private final DemoContainer container;
     private Optional<DriverConnection> connection = Optional.empty();
-    private Fate fate = Fate.UNHARMED;
+    private Fault fault = Fault.NONE;
     private String state = "STARTING";
     private String why = "";
-    private Told view = new Told(0, "", List.of());
+    private ReportedView view = new ReportedView(0, "", List.of());
     private int delivered;
     private int outstanding;
     private final List<String> answers = new ArrayList<>();
@@ -77,34 +77,34 @@ final class ObservedMember {
     }
 
     /** Sends the member a message, which is lost if the member is not connected. */
-    void say(String words) {
+    void send(String words) {
         connection.ifPresent(c -> c.send(words));
     }
 
-    void recordFault(Fate what) {
-        fate = what;
+    void recordFault(Fault what) {
+        fault = what;
     }
 
     /** It continues where it was paused, and has yet to learn what the others have decided meanwhile. */
     void resume() {
-        fate = Fate.UNHARMED;
+        fault = Fault.NONE;
         state = "RESUMED";
     }
 
-    Fate fate() {
-        return fate;
+    Fault fault() {
+        return fault;
     }
 
     /** Its state in the group, or what the driver has done to it. */
     String state() {
-        return fate == Fate.UNHARMED ? state : fate.toString();
+        return fault == Fault.NONE ? state : fault.toString();
     }
 
     String why() {
         return why;
     }
 
-    Told view() {
+    ReportedView view() {
         return view;
     }
 
@@ -126,7 +126,7 @@ final class ObservedMember {
 
     /** Whether it is in the group and answers. */
     boolean isUp() {
-        return fate == Fate.UNHARMED && state.equals("ACTIVE") && view.hasSelf();
+        return fault == Fault.NONE && state.equals("ACTIVE") && view.hasSelf();
     }
 
     /** Answers to the driver's requests, oldest first. The caller clears them before a new request. */
@@ -142,7 +142,7 @@ final class ObservedMember {
                 why = text.substring(Math.min(text.length(), words[0].length() + words[1].length() + 2));
             }
             case "view" ->
-                view = new Told(
+                view = new ReportedView(
                         Long.parseLong(words[1]), words[2], List.of(words).subList(3, words.length));
             case "progress" -> delivered = Integer.parseInt(words[1]);
             default -> answers.add(text);

@@ -22,25 +22,25 @@ final class ProtocolChange {
     /** Has the first of these members propose both changes, and waits until all have made them. */
     void thereAndBack(List<ObservedMember> members) throws InterruptedException {
         boolean all = to("quorum", "ring", 1, members);
-        run.linger(STAY_SECONDS);
+        run.runFor(STAY_SECONDS);
         all &= to("ring", "quorum", 2, members);
-        run.linger(STAY_SECONDS);
+        run.runFor(STAY_SECONDS);
         result.check("every member switched from ring to quorum and back under load", all);
     }
 
     private boolean to(String protocol, String from, int count, List<ObservedMember> members)
             throws InterruptedException {
         ObservedMember proposer = members.get(0);
-        run.screen().tell(proposer.name() + " proposes to switch the group from " + from + " to " + protocol);
+        run.screen().printEvent(proposer.name() + " proposes to switch the group from " + from + " to " + protocol);
         proposer.answers().clear();
-        proposer.say("stack " + protocol);
-        run.until(
+        proposer.send("stack " + protocol);
+        run.await(
                 "a change to " + protocol,
                 TIMEOUT_SECONDS,
                 () -> !proposer.answers().isEmpty());
         String outcome = proposer.answers().get(0);
         if (!outcome.startsWith("stack Done")) {
-            run.screen().tell("the group did not change: " + outcome);
+            run.screen().printEvent("the group did not change: " + outcome);
             return false;
         }
         List<Pause> pauses = pauses(members);
@@ -55,7 +55,7 @@ final class ProtocolChange {
                     members.get(i).name(),
                     pause.micros());
             run.screen()
-                    .tell(members.get(i).name() + " runs on " + pause.protocol() + "; deliveries paused for "
+                    .printEvent(members.get(i).name() + " runs on " + pause.protocol() + "; deliveries paused for "
                             + DemoResult.millis(pause.micros()));
         }
         return haveAll(pauses, protocol, count);
@@ -77,9 +77,9 @@ final class ProtocolChange {
     private List<Pause> pauses(List<ObservedMember> members) throws InterruptedException {
         for (ObservedMember member : members) {
             member.answers().clear();
-            member.say("pauses");
+            member.send("pauses");
         }
-        run.until(
+        run.await(
                 "the pauses",
                 TIMEOUT_SECONDS,
                 () -> members.stream().noneMatch(member -> member.answers().isEmpty()));

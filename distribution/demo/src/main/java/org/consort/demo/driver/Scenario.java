@@ -45,39 +45,39 @@ final class Scenario {
         killOldest();
         join();
         run.feeder().feedUpTo(0.85);
-        run.until("a third of the text", TIMEOUT_SECONDS, () -> part() >= 0.35);
+        run.await("a third of the text", TIMEOUT_SECONDS, () -> part() >= 0.35);
         new ProtocolChange(run, result).thereAndBack(up());
         pause();
         run.feeder().feedUpTo(1);
-        run.until("the whole text", lastSeconds(), run.feeder()::isFinished);
-        result.fed(run.feeder(), System.nanoTime() - began);
+        run.await("the whole text", lastSeconds(), run.feeder()::isFinished);
+        result.recordSubmissions(run.feeder(), System.nanoTime() - began);
         compare();
     }
 
     private void form() throws IOException, InterruptedException {
         long began = System.nanoTime();
         for (int number = 0; number < options.members(); number++) {
-            run.enter(options, name(number));
+            run.startMember(options, name(number));
         }
-        screen.tell("started " + options.members() + " containers: " + pids());
-        run.until(
+        screen.printEvent("started " + options.members() + " containers: " + pids());
+        run.await(
                 "a group of " + options.members(),
                 Math.max(TIMEOUT_SECONDS, options.formSeconds().orElse(0.0)),
                 () -> run.members().stream()
                         .allMatch(member ->
                                 member.isUp() && member.view().members().size() == options.members()));
         double seconds = (System.nanoTime() - began) / 1e9;
-        screen.tell(
+        screen.printEvent(
                 String.format(Locale.ROOT, "a ring of %d formed, %.2f s after the start", options.members(), seconds));
         result.formed(seconds);
         options.formSeconds()
                 .ifPresent(most -> result.check(
                         String.format(Locale.ROOT, "the ring formed in %.2f s; the limit is %.1f s", seconds, most),
                         seconds <= most,
-                        slowMachine()));
+                        slowMachineHint()));
     }
 
-    private static String slowMachine() {
+    private static String slowMachineHint() {
         return String.format(
                 Locale.ROOT,
                 "a slow or busy machine needs longer (this one: load %.1f, %d processors)",
@@ -95,30 +95,31 @@ final class Scenario {
                 .orElseThrow(() -> new DemoFailure("there is no oldest member"));
         String identity = oldest.view().self();
         long at = wallMicros();
-        screen.tell("kill -9 " + oldest.container().pid() + ": " + oldest.name() + ", the oldest member");
+        screen.printEvent("kill -9 " + oldest.container().pid() + ": " + oldest.name() + ", the oldest member");
         // Only the log can show what becomes of the lines that are in flight now.
         run.feeder().burst(run.members());
         LockSupport.parkNanos(HALFWAY_NANOS);
-        oldest.recordFault(ObservedMember.Fate.KILLED);
+        oldest.recordFault(ObservedMember.Fault.KILLED);
         oldest.container().kill();
         List<ObservedMember> survivors = up();
-        run.until(
+        run.await(
                 "a view without " + oldest.name(),
                 TIMEOUT_SECONDS,
                 () -> survivors.stream().noneMatch(member -> member.view().has(identity)));
-        screen.tell("the survivors agreed on view " + survivors.get(0).view().number() + " without " + oldest.name());
-        settleLinesOf(oldest);
-        run.linger(AFTER_MICROS / 1e6);
+        screen.printEvent(
+                "the survivors agreed on view " + survivors.get(0).view().number() + " without " + oldest.name());
+        resolveLinesOf(oldest);
+        run.runFor(AFTER_MICROS / 1e6);
         gaps("after kill -9 of the oldest", survivors, at, wallMicros());
     }
 
-    private void settleLinesOf(ObservedMember dead) throws InterruptedException {
-        run.doubt(dead);
-        int doubtful = run.unsure();
+    private void resolveLinesOf(ObservedMember dead) throws InterruptedException {
+        run.markInDoubt(dead);
+        int doubtful = run.inDoubt();
         int missingBefore = run.missing();
-        run.until("the outcome of the lines submitted by " + dead.name(), TIMEOUT_SECONDS, () -> run.unsure() == 0);
+        run.await("the outcome of the lines submitted by " + dead.name(), TIMEOUT_SECONDS, () -> run.inDoubt() == 0);
         int missing = run.missing() - missingBefore;
-        screen.tell(String.format(
+        screen.printEvent(String.format(
                 Locale.ROOT,
                 "%s had not confirmed %s: %,d are in the log, %,d will be resubmitted",
                 dead.name(),
@@ -129,10 +130,11 @@ final class Scenario {
 
     private void join() throws IOException, InterruptedException {
         long began = System.nanoTime();
-        ObservedMember joiner = run.enter(options, name(options.members()));
-        screen.tell("started " + joiner.name() + ", pid " + joiner.container().pid());
-        run.until(joiner.name() + " in the group", TIMEOUT_SECONDS, joiner::isUp);
-        screen.tell(String.format(
+        ObservedMember joiner = run.startMember(options, name(options.members()));
+        screen.printEvent(
+                "started " + joiner.name() + ", pid " + joiner.container().pid());
+        run.await(joiner.name() + " in the group", TIMEOUT_SECONDS, joiner::isUp);
+        screen.printEvent(String.format(
                 Locale.ROOT,
                 "%s joined and received the state, %.2f s after its start",
                 joiner.name(),
@@ -146,44 +148,46 @@ final class Scenario {
         List<ObservedMember> others =
                 up.stream().filter(member -> member != paused).toList();
         long at = wallMicros();
-        screen.tell("kill -STOP " + paused.container().pid() + ": " + paused.name() + " is silent now, but not dead");
-        paused.recordFault(ObservedMember.Fate.PAUSED);
+        screen.printEvent(
+                "kill -STOP " + paused.container().pid() + ": " + paused.name() + " is silent now, but not dead");
+        paused.recordFault(ObservedMember.Fault.PAUSED);
         paused.container().signal("STOP");
-        run.until(
+        run.await(
                 "a view without " + paused.name(),
                 TIMEOUT_SECONDS,
                 () -> others.stream().noneMatch(member -> member.view().has(identity)));
-        screen.tell(String.format(
+        screen.printEvent(String.format(
                 Locale.ROOT,
                 "after %.2f s of silence the others continued without %s",
                 (wallMicros() - at) / 1e6,
                 paused.name()));
-        run.linger(AFTER_MICROS / 1e6);
+        run.runFor(AFTER_MICROS / 1e6);
         gaps("while " + paused.name() + " was silent", others, at, wallMicros());
-        screen.tell("kill -CONT " + paused.container().pid() + ": " + paused.name() + " is back");
+        screen.printEvent("kill -CONT " + paused.container().pid() + ": " + paused.name() + " is back");
         paused.container().signal("CONT");
         paused.resume();
-        run.until(
+        run.await(
                 paused.name() + " back in the group",
                 TIMEOUT_SECONDS,
                 () -> paused.isUp() && !paused.view().self().equals(identity));
-        screen.tell(paused.name() + " rejoined as " + paused.view().self());
+        screen.printEvent(paused.name() + " rejoined as " + paused.view().self());
     }
 
     private void gaps(String when, List<ObservedMember> members, long fromMicros, long toMicros)
             throws InterruptedException {
         for (ObservedMember member : members) {
             member.answers().clear();
-            member.say("gap x " + fromMicros + " " + toMicros);
+            member.send("gap x " + fromMicros + " " + toMicros);
         }
-        run.until(
+        run.await(
                 "the delivery gaps",
                 TIMEOUT_SECONDS,
                 () -> members.stream().noneMatch(member -> member.answers().isEmpty()));
         for (ObservedMember member : members) {
             long micros = Long.parseLong(member.answers().get(0).split(" ")[2]);
             result.gap(when, member.name(), micros);
-            screen.tell("longest delivery gap " + when + ", at " + member.name() + ": " + DemoResult.millis(micros));
+            screen.printEvent(
+                    "longest delivery gap " + when + ", at " + member.name() + ": " + DemoResult.millis(micros));
         }
     }
 
@@ -193,8 +197,8 @@ final class Scenario {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos((long) TIMEOUT_SECONDS);
         do {
             all.forEach(member -> member.answers().clear());
-            all.forEach(member -> member.say("report"));
-            run.until(
+            all.forEach(member -> member.send("report"));
+            run.await(
                     "the last reports",
                     TIMEOUT_SECONDS,
                     () -> all.stream().noneMatch(member -> member.answers().isEmpty()));
@@ -204,9 +208,9 @@ final class Scenario {
 
     private void feedUntil(double part, double ceiling) throws InterruptedException {
         run.feeder().feedUpTo(ceiling);
-        screen.tell("submitting " + text.name() + ", "
+        screen.printEvent("submitting " + text.name() + ", "
                 + InputText.count(text.lines().size()) + ", one state change per line, from all members");
-        run.until("the first lines", TIMEOUT_SECONDS, () -> part() >= part);
+        run.await("the first lines", TIMEOUT_SECONDS, () -> part() >= part);
     }
 
     private double lastSeconds() {

@@ -36,7 +36,7 @@ final class Screen {
     }
 
     /** Prints an event, with its time. */
-    void tell(String event) {
+    void printEvent(String event) {
         print(String.format(Locale.ROOT, "%7.2f s  %s", seconds(), event), EVENT_INDENT);
     }
 
@@ -48,7 +48,7 @@ final class Screen {
     private void print(String line, int indent) {
         erase();
         if (live) {
-            broken(line, columns - 1, indent).forEach(out::println);
+            wrap(line, columns - 1, indent).forEach(out::println);
         } else {
             out.println(line);
         }
@@ -57,7 +57,7 @@ final class Screen {
     }
 
     /** Breaks a line into parts of at most this many columns. All parts but the first are indented. A longer word is not broken. */
-    static List<String> broken(String line, int width, int indent) {
+    static List<String> wrap(String line, int width, int indent) {
         List<String> parts = new ArrayList<>();
         String rest = line;
         while (rest.length() > width) {
@@ -85,7 +85,7 @@ final class Screen {
             out.flush();
         } else if (feeder.done() != shownDone && feeder.given() > 0) {
             shownDone = feeder.done();
-            tell(bar(feeder) + "  " + summary(members));
+            printEvent(bar(feeder) + "  " + summary(members));
         }
     }
 
@@ -132,7 +132,7 @@ final class Screen {
                 oldest ? "oldest" : "");
     }
 
-    private static String view(ObservedMember.Told view) {
+    private static String view(ObservedMember.ReportedView view) {
         return view.number() == 0
                 ? "no view yet"
                 : "view " + view.number() + ", " + view.members().size() + " members";

@@ -158,7 +158,7 @@ final class AgreementHandlers {
                     "epsilon", "applies only to numeric kinds: with kind 'join', all members reach the same value");
         }
         double epsilon = fields.has("epsilon") ? fields.decimal("epsilon") : EPSILON;
-        return request.ask(() -> switch (name) {
+        return request.call(() -> switch (name) {
             case "join" -> new MaxMap();
             case "midpoint" -> new Midpoint(epsilon);
             case "average" -> new Average(epsilon);

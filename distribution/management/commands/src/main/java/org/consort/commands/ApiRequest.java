@@ -43,7 +43,7 @@ public final class ApiRequest {
         this.node = node;
         this.deadlineNanos = System.nanoTime() + caller.timeout().toNanos();
         this.query = new Query(query, route.query());
-        wantRole(route.role());
+        requireRole(route.role());
         if (route.isLocalOnly()) {
             requireLocalCaller();
         }
@@ -91,9 +91,9 @@ public final class ApiRequest {
     }
 
     /** Refuses a request without a valid token, on the loopback too, since this needs more rights than everybody there has. */
-    void wantToken(String why) {
+    void requireToken(String why) {
         if (caller.isAuthenticated()) {
-            wantRole(Role.OPERATE);
+            requireRole(Role.OPERATE);
         } else {
             throw Refusals.unauthenticated(
                     why
@@ -101,8 +101,8 @@ public final class ApiRequest {
         }
     }
 
-    /** Refuses a client whose token has too few rights. On the loopback, clients without a token have nearly all: see {@link #wantToken}. */
-    private void wantRole(Role role) {
+    /** Refuses a client whose token has too few rights. On the loopback, clients without a token have nearly all: see {@link #requireToken}. */
+    private void requireRole(Role role) {
         if (caller.isAuthenticated() && !caller.hasRole(role)) {
             throw Refusals.missingRole(role);
         }
@@ -110,15 +110,15 @@ public final class ApiRequest {
 
     /** Changes the group's stack, if the client may. */
     CompletableFuture<StackChangeResult> changeStack(ProtocolStack stack) {
-        wantRole(Role.OPERATE);
+        requireRole(Role.OPERATE);
         if (!stack.security().isEmpty()) {
-            wantToken("changing the security level can expose the group or lock members out");
+            requireToken("changing the security level can expose the group or lock members out");
         }
         if (!stack.transport().isEmpty() && !group().stack().security().startsWith("encrypted")) {
-            wantToken("the group is not encrypted, and changing the transport can remove the protection of TLS");
+            requireToken("the group is not encrypted, and changing the transport can remove the protection of TLS");
         }
         if (isDurable(group().stack()) && !isDurable(stack)) {
-            wantToken("a stack in memory deletes the group's log");
+            requireToken("a stack in memory deletes the group's log");
         }
         return group().changeStack(stack);
     }
@@ -154,13 +154,13 @@ public final class ApiRequest {
 
     /** Changes the group's voters, if the client may. */
     CompletableFuture<List<VoterId>> changeVoters(List<String> remove, List<String> add) {
-        wantToken("the voters decide on how many disks a write is stored");
+        requireToken("the voters decide on how many disks a write is stored");
         return group().changeVoters(Set.copyOf(remove), Set.copyOf(add));
     }
 
     /** Raises the group's version levels, if the client may. */
     CompletableFuture<List<VersionLevel>> raiseVersionLevels() {
-        wantToken("a version level can't be lowered again");
+        requireToken("a version level can't be lowered again");
         return group().raiseVersionLevels();
     }
 
@@ -217,9 +217,9 @@ public final class ApiRequest {
      *
      * @throws Problem if the model refuses the arguments
      */
-    <T> T ask(Supplier<T> question) {
+    <T> T call(Supplier<T> operation) {
         try {
-            return question.get();
+            return operation.get();
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw Problem.bad("wrong-value", String.valueOf(e.getMessage()));
         }

@@ -77,7 +77,7 @@ final class ClientDatabase {
                 ? Outcomes.now(request, database::snapshot)
                 : Outcomes.done(request, database::linearizableSnapshot).value()) {
             // Only now, so that the protection is at least as new as the rows.
-            whySecret(table).ifPresent(request::wantToken);
+            whySecret(table).ifPresent(request::requireToken);
             return Outcomes.now(request, () -> reader.apply(new SnapshotReader(snapshot, table)));
         }
     }
@@ -106,7 +106,7 @@ final class ClientDatabase {
         if (locks.heldLock().isPresent()) {
             checkLock(locks.heldLock().get());
         }
-        CompletableFuture<Outcome<LockHandle>> locked = Outcome.of(request.ask(() -> database.lock(locks)));
+        CompletableFuture<Outcome<LockHandle>> locked = Outcome.of(request.call(() -> database.lock(locks)));
         var unused = unwanted.thenRun(() -> {
             if (!locked.cancel(false)
                     && !locked.isCompletedExceptionally()
@@ -151,9 +151,9 @@ final class ClientDatabase {
 
     /** A write to the tables of the distributed objects, or a lock on them, can give a group two leaders, or the same ID twice. */
     private String writable(String table) {
-        whySecret(table).ifPresent(request::wantToken);
+        whySecret(table).ifPresent(request::requireToken);
         if (table.startsWith("objects.")) {
-            request.wantToken("table '" + table + "' belongs to the locks, counters and queues of applications");
+            request.requireToken("table '" + table + "' belongs to the locks, counters and queues of applications");
         }
         return table;
     }

@@ -22,7 +22,7 @@ final class ClientDeployer {
                     "wrong-origin",
                     "a web page is not allowed to deploy features: use 'consort feature' or another program");
         }
-        request.wantToken("features run code as the container's user");
+        request.requireToken("features run code as the container's user");
         this.request = request;
         this.features = request.model(Features.class);
     }

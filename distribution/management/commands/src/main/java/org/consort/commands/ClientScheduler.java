@@ -19,7 +19,7 @@ final class ClientScheduler implements Scheduler {
 
     ClientScheduler(ApiRequest request) {
         if (!request.caller().isOwn()) {
-            request.wantToken(COMMANDS + ", and these and their output can contain secrets");
+            request.requireToken(COMMANDS + ", and these and their output can contain secrets");
         }
         this.request = request;
         this.scheduler = request.node().scheduler(request.group().name());
@@ -27,13 +27,13 @@ final class ClientScheduler implements Scheduler {
 
     @Override
     public CompletableFuture<Job> submit(JobSpec spec) {
-        request.wantToken(COMMANDS);
+        request.requireToken(COMMANDS);
         return scheduler.submit(spec);
     }
 
     @Override
     public CompletableFuture<Job> cancel(String id) {
-        request.wantToken(COMMANDS);
+        request.requireToken(COMMANDS);
         return scheduler.cancel(id);
     }
 

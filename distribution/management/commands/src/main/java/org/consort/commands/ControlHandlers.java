@@ -86,7 +86,7 @@ final class ControlHandlers {
 
     private static ApiResponse change(ApiRequest request) throws InterruptedException {
         JsonFields fields = request.fields();
-        Change change = request.ask(() -> new Change(
+        Change change = request.call(() -> new Change(
                 fields.text("type"),
                 ByteBuffer.wrap(fields.has("text") || fields.has("base64") ? fields.bytes() : new byte[0]),
                 target(fields),

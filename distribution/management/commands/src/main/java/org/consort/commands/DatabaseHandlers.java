@@ -111,7 +111,7 @@ final class DatabaseHandlers {
 
     private static ApiResponse scan(ApiRequest request) throws InterruptedException {
         int limit = request.limit();
-        KeyRange range = request.ask(() -> range(request.query()));
+        KeyRange range = request.call(() -> range(request.query()));
         return new ClientDatabase(request).read(request.variable("table"), reading -> {
             List<Row> rows = reading.scan(range, limit);
             Map<String, Object> facts = new LinkedHashMap<>();
@@ -155,11 +155,11 @@ final class DatabaseHandlers {
 
     private static Key key(ApiRequest request) {
         byte[] key = request.query().bytes("key").orElseThrow(() -> Query.missing("key"));
-        return request.ask(() -> Key.of(key));
+        return request.call(() -> Key.of(key));
     }
 
     private static ApiResponse transact(ApiRequest request) throws InterruptedException {
-        Transaction transaction = request.ask(() -> TransactionJson.transaction(request.fields()));
+        Transaction transaction = request.call(() -> TransactionJson.transaction(request.fields()));
         Outcome.Done<CommitResult> done = new ClientDatabase(request).commit(transaction);
         List<Object> rows = new ArrayList<>();
         done.value()

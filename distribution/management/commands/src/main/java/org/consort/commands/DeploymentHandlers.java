@@ -21,10 +21,10 @@ import org.consort.spi.feature.DeploymentProgress;
  */
 final class DeploymentHandlers {
 
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     /** An empty line of progress keeps the client, and any proxy, from timing out. */
-    private static final int LOOKS_PER_HEARTBEAT = 10;
+    private static final int POLLS_PER_HEARTBEAT = 10;
 
     private static final List<String> FLAG = List.of("false", "true");
 
@@ -119,7 +119,7 @@ final class DeploymentHandlers {
                     FeatureError.IN_PROGRESS.name(), "another deployment is in progress. Try again when it has ended");
         }
         try {
-            FeatureChange change = request.ask(() -> withOptions(source.change(lines), request));
+            FeatureChange change = request.call(() -> withOptions(source.change(lines), request));
             request.caller()
                     .audit("action=" + change.action() + " feature="
                             + change.archive()
@@ -127,11 +127,11 @@ final class DeploymentHandlers {
                                     .orElse(change.name()) + " dry-run="
                             + change.isDryRun());
             DeploymentProgress progress = deployer.start(change, lines);
-            for (int looks = 1; !progress.follow(LOOK); looks++) {
+            for (int polls = 1; !progress.follow(POLL_INTERVAL); polls++) {
                 if (request.caller().isAbandoned()) {
                     throw abandoned();
                 }
-                if (looks % LOOKS_PER_HEARTBEAT == 0) {
+                if (polls % POLLS_PER_HEARTBEAT == 0) {
                     lines.accept("");
                 }
             }

@@ -107,7 +107,7 @@ final class JobHandlers {
 
     private static ApiResponse submit(ApiRequest request) throws InterruptedException {
         Scheduler scheduler = new ClientScheduler(request);
-        JobSpec spec = request.ask(() -> JobOrder.spec(request.fields()));
+        JobSpec spec = request.call(() -> JobOrder.spec(request.fields()));
         try {
             return ApiResponse.of(facts(answer(request, scheduler.submit(spec))));
         } catch (Problem e) {
@@ -125,21 +125,22 @@ final class JobHandlers {
             return ApiResponse.of(facts(answer(request, scheduler.job(id)).orElseThrow(() -> none(id))));
         }
         CompletableFuture<Job> end = scheduler.finished(id);
-        CompletableFuture<ApiResponse> response = told(end)
+        CompletableFuture<ApiResponse> response = deferFailure(end)
                 .thenApply(Optional::of)
                 .completeOnTimeout(Optional.empty(), request.within(wait).toNanos(), TimeUnit.NANOSECONDS)
                 .thenCompose(finished -> {
                     end.cancel(false);
                     return finished.isPresent()
                             ? CompletableFuture.completedFuture(finished.get())
-                            : request.inTime(told(scheduler.job(id).thenApply(job -> job.orElseThrow(() -> none(id)))));
+                            : request.inTime(
+                                    deferFailure(scheduler.job(id).thenApply(job -> job.orElseThrow(() -> none(id)))));
                 })
                 .thenApply(job -> ApiResponse.of(facts(job.get())));
         return ApiResponse.later(response, () -> end.cancel(false));
     }
 
     private static String id(ApiRequest request) {
-        return request.ask(() -> JobSpec.checkId(request.variable("job")));
+        return request.call(() -> JobSpec.checkId(request.variable("job")));
     }
 
     private static Problem none(String id) {
@@ -206,13 +207,13 @@ final class JobHandlers {
     }
 
     private static <T> T answer(ApiRequest request, CompletableFuture<T> future) throws InterruptedException {
-        return request.await(told(future))
+        return request.await(deferFailure(future))
                 .orElseThrow(() -> Refusals.late(request))
                 .get();
     }
 
     /** The result of a future: a function that returns its value or throws its exception. */
-    private static <T> CompletableFuture<Supplier<T>> told(CompletableFuture<T> future) {
+    private static <T> CompletableFuture<Supplier<T>> deferFailure(CompletableFuture<T> future) {
         return future.<Supplier<T>>thenApply(value -> () -> value).exceptionally(failure -> () -> {
             throw refused(
                     failure instanceof CompletionException && failure.getCause() != null

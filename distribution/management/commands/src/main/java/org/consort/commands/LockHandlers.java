@@ -77,7 +77,7 @@ final class LockHandlers {
         JsonFields fields = apiRequest.fields();
         // A lock that is granted after the request has timed out is of no use to the client.
         Duration timeout = apiRequest.within(fields.millis("waitMillis"));
-        LockRequest request = apiRequest.ask(() -> new LockRequest(
+        LockRequest request = apiRequest.call(() -> new LockRequest(
                 fields.objects("scopes", SCOPE).stream()
                         .map(LockHandlers::scope)
                         .toList(),
@@ -121,6 +121,6 @@ final class LockHandlers {
 
     private static LockHandle grant(ApiRequest request) {
         String token = request.query().text("token").orElseThrow(() -> Query.missing("token"));
-        return request.ask(() -> TransactionJson.grant(Long.parseLong(request.variable("lock")), token));
+        return request.call(() -> TransactionJson.grant(Long.parseLong(request.variable("lock")), token));
     }
 }

@@ -18,8 +18,9 @@ final class Outcomes {
     static <T> Outcome.Done<T> done(ApiRequest apiRequest, Supplier<CompletableFuture<T>> request)
             throws InterruptedException {
         try {
-            return done(
-                    apiRequest.await(Outcome.of(apiRequest.ask(request))).orElseThrow(() -> Refusals.late(apiRequest)));
+            return done(apiRequest
+                    .await(Outcome.of(apiRequest.call(request)))
+                    .orElseThrow(() -> Refusals.late(apiRequest)));
         } catch (ConsortException e) {
             return done(e.outcome());
         }
@@ -43,9 +44,9 @@ final class Outcomes {
     }
 
     /** Returns a result that a model has at once. Such a method throws its failures. */
-    static <T> T now(ApiRequest request, Supplier<T> question) {
+    static <T> T now(ApiRequest request, Supplier<T> operation) {
         try {
-            return request.ask(question);
+            return request.call(operation);
         } catch (ConsortException e) {
             return Outcomes.<T>done(e.outcome()).value();
         }

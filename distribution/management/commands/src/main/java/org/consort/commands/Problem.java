@@ -47,7 +47,7 @@ public final class Problem extends RuntimeException {
         return new Problem(BAD_REQUEST, kind, detail);
     }
 
-    /** What a client is told about a failure. If that is no problem of the client, the log has more. */
+    /** Converts a failure. An unexpected one is logged. */
     public static Problem of(@Nullable Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;

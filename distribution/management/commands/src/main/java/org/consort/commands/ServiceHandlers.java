@@ -91,13 +91,13 @@ final class ServiceHandlers {
     private static ApiResponse call(ApiRequest request) {
         String id = request.query().text("id").orElseGet(() -> UUID.randomUUID().toString());
         Object arguments = request.bytes().length == 0 ? List.of() : Json.readExactly(request.bytes());
-        JsonCall call = request.ask(() -> new JsonCall(
+        JsonCall call = request.call(() -> new JsonCall(
                 request.variable("service"),
                 URLDecoder.decode(request.variable("method"), StandardCharsets.UTF_8),
                 arguments,
                 id));
         CompletableFuture<ApiResponse> response =
-                answer(request, request.ask(() -> invoker(request).invoke(call)), result -> {
+                answer(request, request.call(() -> invoker(request).invoke(call)), result -> {
                     Map<String, Object> facts = new LinkedHashMap<>();
                     facts.put("outcome", "acked");
                     facts.put("id", id);
@@ -117,7 +117,7 @@ final class ServiceHandlers {
         return ApiResponse.later(
                 answer(
                         request,
-                        request.ask(() -> invoker(request).describe(service)),
+                        request.call(() -> invoker(request).describe(service)),
                         methods -> openApi(service, path, (Map<?, ?>) methods)),
                 () -> {});
     }

@@ -21,7 +21,7 @@ final class TransactionJson {
 
     static Transaction transaction(JsonFields fields) {
         Transaction.Builder transaction = Transaction.builder();
-        fields.objects("steps", FIELDS).forEach(step -> take(step, transaction));
+        fields.objects("steps", FIELDS).forEach(step -> addStep(step, transaction));
         if (fields.has("lock")) {
             LockHandle grant = grant(fields.number("lock"), fields.text("token"));
             if (fields.flag("unlock")) {
@@ -33,7 +33,7 @@ final class TransactionJson {
         return transaction.build();
     }
 
-    private static void take(JsonFields step, Transaction.Builder to) {
+    private static void addStep(JsonFields step, Transaction.Builder to) {
         String table = step.text("table");
         Key key = key(step);
         String verb = step.text("do");

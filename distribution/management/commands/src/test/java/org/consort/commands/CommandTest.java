@@ -127,7 +127,7 @@ class CommandTest {
     }
 
     @Test
-    void what_others_wrote_does_not_steer_the_terminal() {
+    void control_characters_are_not_printed() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
 
         new ResponseTable("rows: key value=text|base64")

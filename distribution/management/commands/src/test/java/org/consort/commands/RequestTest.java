@@ -21,7 +21,7 @@ class RequestTest {
         return Json.readObject(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static void assertSays(String part, org.junit.jupiter.api.function.Executable request) {
+    private static void assertContains(String part, org.junit.jupiter.api.function.Executable request) {
         Problem problem = assertThrows(Problem.class, request);
         assertTrue(String.valueOf(problem.getMessage()).contains(part), problem.getMessage());
     }
@@ -36,9 +36,9 @@ class RequestTest {
 
     @Test
     void a_wrong_path_or_method_is_answered_with_a_known_one() {
-        assertSays("closest match: /v1/groups", () -> routes.find("GET", "/v1/group"));
-        assertSays("supports GET, not DELETE", () -> routes.find("DELETE", "/v1/groups"));
-        assertSays("no resource at", () -> routes.find("GET", "/v1/groups//view"));
+        assertContains("closest match: /v1/groups", () -> routes.find("GET", "/v1/group"));
+        assertContains("supports GET, not DELETE", () -> routes.find("DELETE", "/v1/groups"));
+        assertContains("no resource at", () -> routes.find("GET", "/v1/groups//view"));
     }
 
     @Test
@@ -51,20 +51,21 @@ class RequestTest {
 
     @Test
     void a_wrong_parameter_is_named() {
-        assertSays("closest match: 'limit'", () -> new Query("limt=1", List.of("from", "limit")));
-        assertSays("is given more than once", () -> new Query("a=1&a=2", List.of("a")));
-        assertSays("must be an integer", () -> new Query("a=x", List.of("a")).number("a"));
-        assertSays("hexadecimal", () -> new Query("a=%2", List.of("a")));
+        assertContains("closest match: 'limit'", () -> new Query("limt=1", List.of("from", "limit")));
+        assertContains("is given more than once", () -> new Query("a=1&a=2", List.of("a")));
+        assertContains("must be an integer", () -> new Query("a=x", List.of("a")).number("a"));
+        assertContains("hexadecimal", () -> new Query("a=%2", List.of("a")));
     }
 
     @Test
     void a_wrong_field_is_named() {
-        assertSays("closest match: 'text'", () -> new JsonFields("", json("{\"txet\":1}"), List.of("text", "base64")));
-        assertSays(
+        assertContains(
+                "closest match: 'text'", () -> new JsonFields("", json("{\"txet\":1}"), List.of("text", "base64")));
+        assertContains(
                 "'text' must be a string",
                 () -> new JsonFields("", json("{\"text\":1}"), List.of("text")).text("text"));
-        assertSays("is missing", () -> new JsonFields("", json("{}"), List.of("text")).text("text"));
-        assertSays(
+        assertContains("is missing", () -> new JsonFields("", json("{}"), List.of("text")).text("text"));
+        assertContains(
                 "'steps[1].d'",
                 () -> new JsonFields("", json("{\"steps\":[{},{\"d\":1}]}"), List.of("steps"))
                         .objects("steps", List.of("do")));
@@ -87,7 +88,7 @@ class RequestTest {
                 "{'a':1}"
             })
     void what_is_no_object_of_json_is_refused(String text) {
-        assertSays("", () -> json(text));
+        assertContains("", () -> json(text));
     }
 
     @Test

@@ -40,7 +40,7 @@ final class AccessFilter implements Preprocessor {
 
     private final Set<String> names = new TreeSet<>(LOOPBACK);
     private final Set<String> given = new TreeSet<>();
-    private final boolean asks;
+    private final boolean requiresToken;
     private final TokenFile tokens;
     private final AuditLog audit;
     private final Consumer<ServletRequest> admitted;
@@ -53,7 +53,7 @@ final class AccessFilter implements Preprocessor {
         names.add(settings.host().contains(":") ? "[" + settings.host() + "]" : settings.host());
         settings.names().forEach(name -> given.add(name.toLowerCase(Locale.ROOT)));
         names.addAll(given);
-        this.asks = settings.credentials().isPresent();
+        this.requiresToken = settings.credentials().isPresent();
         this.tokens = tokens;
         this.audit = audit;
         this.admitted = admitted;
@@ -82,7 +82,7 @@ final class AccessFilter implements Preprocessor {
     /** Returns the request with the client's name and role. */
     private HttpServletRequest check(HttpServletRequest request) {
         String host = request.getHeader("Host");
-        if (host == null || !asks && !names.contains(nameOf(host))) {
+        if (host == null || !requiresToken && !names.contains(nameOf(host))) {
             throw new Problem(
                     Problem.MISDIRECTED,
                     "wrong-host",
@@ -103,7 +103,7 @@ final class AccessFilter implements Preprocessor {
         }
         Optional<TokenFile.Client> client = client(request.getHeader("Authorization"));
         if (client.isEmpty()) {
-            if (asks) {
+            if (requiresToken) {
                 throw Refusals.unauthenticated("");
             }
             return request;

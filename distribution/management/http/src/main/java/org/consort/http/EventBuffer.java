@@ -63,7 +63,7 @@ final class EventBuffer implements GroupListener {
      * Handles the result of a read point that was requested after this began to listen. If it has a receipt, the buffer
      * has all events after that. Returns whether it is known from where on the buffer is complete.
      */
-    boolean heardFrom(Outcome<Receipt> outcome) {
+    boolean onReadPoint(Outcome<Receipt> outcome) {
         lock.lock();
         try {
             if (complete.isEmpty() && outcome instanceof Outcome.Done<Receipt> here) {

@@ -27,7 +27,7 @@ final class EventCollector implements GroupListener {
     private final ReentrantLock lock = new ReentrantLock();
     private EventBuffer events;
     private Optional<Registration> listening = Optional.empty();
-    private CompletableFuture<Boolean> heard = CompletableFuture.completedFuture(false);
+    private CompletableFuture<Boolean> isComplete = CompletableFuture.completedFuture(false);
     private int readers;
     private long leftNanos;
 
@@ -50,7 +50,7 @@ final class EventCollector implements GroupListener {
         lock.lock();
         try {
             readers++;
-            hear();
+            startListening();
         } finally {
             lock.unlock();
         }
@@ -65,7 +65,7 @@ final class EventCollector implements GroupListener {
         lock.lock();
         try {
             readers++;
-            known = hear();
+            known = startListening();
         } finally {
             lock.unlock();
         }
@@ -73,16 +73,16 @@ final class EventCollector implements GroupListener {
     }
 
     /** Starts to fill the event buffer if necessary, and asks the group from where on it is complete until that is known. */
-    private CompletableFuture<Boolean> hear() {
+    private CompletableFuture<Boolean> startListening() {
         if (listening.isEmpty()) {
             events = new EventBuffer(group);
             listening = Optional.of(group.listen(this));
-            heard = CompletableFuture.completedFuture(false);
+            isComplete = CompletableFuture.completedFuture(false);
         }
-        if (heard.isDone() && !heard.join()) {
-            heard = Outcome.of(group.readPoint()).thenApply(events::heardFrom);
+        if (isComplete.isDone() && !isComplete.join()) {
+            isComplete = Outcome.of(group.readPoint()).thenApply(events::onReadPoint);
         }
-        return heard;
+        return isComplete;
     }
 
     /** Removes a reader. */

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class Exchange {
 
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
-    private static final long LOOK_MILLIS = 1_000;
+    private static final long POLL_MILLIS = 1_000;
 
     private final AsyncContext async;
     private final HttpServletResponse response;
@@ -121,7 +121,7 @@ final class Exchange {
     }
 
     private void giveUpIfClosed(PendingBody pending) {
-        CompletableFuture.delayedExecutor(LOOK_MILLIS, TimeUnit.MILLISECONDS).execute(() -> {
+        CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS).execute(() -> {
             if (pending.response().isDone()) {
                 return;
             }

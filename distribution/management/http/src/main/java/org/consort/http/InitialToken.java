@@ -50,7 +50,7 @@ final class InitialToken {
         byte[] line = ("first = " + HexFormat.of().formatHex(token) + System.lineSeparator())
                 .getBytes(StandardCharsets.US_ASCII);
         try (var out = Files.newByteChannel(
-                file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), ownersAlone(file))) {
+                file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), ownerOnly(file))) {
             writeOrDelete(out, line, file);
             LOG.info(
                     "credentials={} created with a random token: in a browser, enter it as the password, with any user name",
@@ -75,7 +75,7 @@ final class InitialToken {
         }
     }
 
-    private static FileAttribute<?>[] ownersAlone(Path file) throws IOException {
+    private static FileAttribute<?>[] ownerOnly(Path file) throws IOException {
         Path folder = file.toAbsolutePath().getParent();
         return folder != null && Files.getFileStore(folder).supportsFileAttributeView("posix")
                 ? new FileAttribute<?>[] {

@@ -103,14 +103,14 @@ final class PulseHandlers {
             throws IOException, InterruptedException {
 
         Map<String, Object> content = new LinkedHashMap<>(Map.of("before", pulse.rates()));
-        long told = 0;
+        long lastSent = 0;
         Optional<GroupPulse.Sample> sample = pulse.next(0);
         while (sample.isPresent()) {
-            EventHistory.Later later = history.after(told);
+            EventHistory.Later later = history.after(lastSent);
             content.put("rates", sample.get().rates());
             content.put("group", sample.get().facts());
             content.put("events", later.events());
-            told = later.last();
+            lastSent = later.last();
             out.write("data: ".getBytes(StandardCharsets.US_ASCII));
             out.write(Json.write(content));
             out.write("\n\n".getBytes(StandardCharsets.US_ASCII));

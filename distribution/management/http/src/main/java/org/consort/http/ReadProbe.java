@@ -51,17 +51,17 @@ final class ReadProbe {
             lock.unlock();
         }
         if (begin) {
-            ask();
+            probe();
         }
         return facts;
     }
 
-    private void ask() {
+    private void probe() {
         long asked = System.nanoTime();
-        Outcome.of(group.readPoint()).thenAccept(outcome -> answered(outcome, System.nanoTime() - asked));
+        Outcome.of(group.readPoint()).thenAccept(outcome -> onResult(outcome, System.nanoTime() - asked));
     }
 
-    private void answered(Outcome<Receipt> outcome, long nanos) {
+    private void onResult(Outcome<Receipt> outcome, long nanos) {
         lock.lock();
         try {
             if (outcome instanceof Outcome.Done && count < MOST) {
@@ -74,6 +74,6 @@ final class ReadProbe {
         } finally {
             lock.unlock();
         }
-        later.execute(this::ask);
+        later.execute(this::probe);
     }
 }

@@ -51,7 +51,7 @@ class EventBufferTest {
     }
 
     private void completeFrom(long index) {
-        assertTrue(events.heardFrom(new Outcome.Done<>(new Receipt(1, index), new Receipt(1, index))));
+        assertTrue(events.onReadPoint(new Outcome.Done<>(new Receipt(1, index), new Receipt(1, index))));
     }
 
     private static String sha256(String text) throws Exception {
@@ -115,7 +115,7 @@ class EventBufferTest {
     }
 
     @Test
-    void a_view_tells_who_came_and_went() throws Exception {
+    void a_view_lists_who_joined_and_left() throws Exception {
         events.onView(view(1, 1, A));
         events.onView(view(1, 1, A));
         events.onView(view(2, 5, A, B));
@@ -129,7 +129,7 @@ class EventBufferTest {
     }
 
     @Test
-    void what_others_delivered_while_it_was_out_of_the_group_is_missing_and_said_to_be() throws Exception {
+    void events_missed_outside_the_group_are_reported_as_missing() throws Exception {
         completeFrom(0);
         deliver(5, "five");
         long reader = events.end() + 1;

@@ -74,7 +74,7 @@ class EventStreamTest {
     }
 
     private void completeFrom(long index) {
-        assertTrue(events.heardFrom(new Outcome.Done<>(new Receipt(1, index), new Receipt(1, index))));
+        assertTrue(events.onReadPoint(new Outcome.Done<>(new Receipt(1, index), new Receipt(1, index))));
     }
 
     /** Else a client of a quiet group waits ten seconds for the headers. */

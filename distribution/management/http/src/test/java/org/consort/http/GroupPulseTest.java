@@ -50,7 +50,7 @@ class GroupPulseTest {
     }
 
     @Test
-    void the_history_tells_who_came_and_went_and_goes_on_behind_what_was_seen() {
+    void the_history_lists_who_joined_and_left_and_resumes_after_an_event() {
         history.onView(view(1, A));
         history.onView(view(1, A));
         history.onView(view(2, A, B));

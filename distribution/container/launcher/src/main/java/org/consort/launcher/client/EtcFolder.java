@@ -24,7 +24,7 @@ public record EtcFolder(Path home) {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{env:([^}]*)}");
 
     /** Whether this home has an {@code etc} folder. */
-    public boolean isThere() {
+    public boolean exists() {
         return Files.isDirectory(folder());
     }
 
@@ -48,7 +48,7 @@ public record EtcFolder(Path home) {
 
     /** The PIDs of all configurations with this prefix, sorted. */
     public List<String> startingWith(String prefix) throws IOException {
-        if (!isThere()) {
+        if (!exists()) {
             return List.of();
         }
         try (Stream<Path> files = Files.list(folder())) {

@@ -44,7 +44,7 @@ public final class HomeFolders {
 
     /** Makes a home ready for a start, with the default configuration if it has none. */
     public static void prepare(Path base, Path home) throws IOException {
-        if (new EtcFolder(home).isThere()) {
+        if (new EtcFolder(home).exists()) {
             new TrustedPaths(base).checkHome(home, "--home");
         } else {
             initialize(base, home, draft -> {});
@@ -93,7 +93,7 @@ public final class HomeFolders {
             new TrustedPaths(base).checkHome(Files.isDirectory(home) ? home : Files.createDirectories(home), "--home");
             Path draft = createDraft(home.resolve(".create"));
             try {
-                if (new EtcFolder(home).isThere()) {
+                if (new EtcFolder(home).exists()) {
                     throw new IOException(
                             home + " is already a home; edit the files in its etc folder to configure it");
                 }

@@ -22,7 +22,7 @@ record AnsweringMember(MemberId id, String address) {
 
     private static final int TIMEOUT_MILLIS = 1_000;
     private static final int HTTP_FROM_PORT = 80;
-    private static final int LOT_BITS = 16;
+    private static final int RANDOM_BITS = 16;
     /** Tolerance: the time in an HTTP header has whole seconds, and the response takes some time. */
     private static final long CLOCK_MILLIS = 3_000;
 
@@ -31,7 +31,7 @@ record AnsweringMember(MemberId id, String address) {
         List<Finding> found = new ArrayList<>();
         long now = System.currentTimeMillis();
         long ahead = Math.max(
-                (id.incarnation() >>> LOT_BITS) - now,
+                (id.incarnation() >>> RANDOM_BITS) - now,
                 time().stream().map(there -> there - now).findFirst().orElse(0));
         long behind = time().stream().map(there -> now - there).findFirst().orElse(0);
         if (ahead > CLOCK_MILLIS || behind > CLOCK_MILLIS) {

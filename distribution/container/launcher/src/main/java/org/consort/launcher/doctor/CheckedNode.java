@@ -65,19 +65,19 @@ record CheckedNode(
         }
 
         /** Whether it uses UDP rather than TCP. */
-        boolean isOfDatagrams() {
+        boolean usesUdp() {
             return type.equals("aeron");
         }
 
         int number() {
-            String port = settings.getOrDefault("port", isOfDatagrams() ? "7900" : "7800");
+            String port = settings.getOrDefault("port", usesUdp() ? "7900" : "7800");
             return port.matches("\\d{1,5}") ? Integer.parseInt(port) : 0;
         }
 
         /** The address that other nodes dial. */
         String address() {
-            String told = settings.getOrDefault("advertised", host());
-            return told.matches(".*[^:]:\\d+") ? told : told + ":" + number();
+            String advertised = settings.getOrDefault("advertised", host());
+            return advertised.matches(".*[^:]:\\d+") ? advertised : advertised + ":" + number();
         }
     }
 

@@ -28,7 +28,7 @@ public final class Doctor {
             root.setLevel(Level.OFF);
         }
 
-        if (!new EtcFolder(home).isThere()) {
+        if (!new EtcFolder(home).exists()) {
             throw new IllegalArgumentException("no container home in " + home + ": specify one with --home DIR");
         }
 
@@ -69,7 +69,7 @@ public final class Doctor {
         List<Finding> found = new ArrayList<>(FileChecks.read(node));
         if (!node.name().isEmpty()) {
             NetworkChecks network = new NetworkChecks(node);
-            network.make();
+            network.run();
             found.addAll(network.found());
             outcomes.addAll(network.outcomes());
         }

@@ -38,16 +38,16 @@ final class FileChecks {
 
     static List<Finding> read(CheckedNode node) throws IOException {
         FileChecks files = new FileChecks(node);
-        files.space();
-        files.syntax();
+        files.checkSpace();
+        files.checkSyntax();
         files.names();
         files.secrets();
         files.loopback();
-        files.clock();
+        files.checkClock();
         return files.found;
     }
 
-    private void space() throws IOException {
+    private void checkSpace() throws IOException {
         Set<FileStore> disks = new HashSet<>();
         for (String name : List.of("", "data", "log", "cache")) {
             Path folder = node.home().resolve(name);
@@ -66,7 +66,7 @@ final class FileChecks {
     static List<Finding> unreadable(Path home) throws IOException {
         return new EtcFolder(home)
                 .startingWith("org.consort.").stream()
-                        .flatMap(pid -> syntax(home.resolve("etc/" + pid + ".cfg")).stream())
+                        .flatMap(pid -> checkSyntax(home.resolve("etc/" + pid + ".cfg")).stream())
                         .toList();
     }
 
@@ -88,7 +88,7 @@ final class FileChecks {
         }
     }
 
-    private static Optional<Finding> syntax(Path file) {
+    private static Optional<Finding> checkSyntax(Path file) {
         try {
             TextFile.properties(file);
             return Optional.empty();
@@ -99,11 +99,11 @@ final class FileChecks {
     }
 
     /** Checks the files that the launcher reads: with errors in them, the container does not start, or logs nothing. */
-    private void syntax() throws IOException {
+    private void checkSyntax() throws IOException {
         Path etc = node.home().resolve("etc");
         Path container = etc.resolve("container.properties");
         if (Files.exists(container)) {
-            syntax(container).ifPresent(found::add);
+            checkSyntax(container).ifPresent(found::add);
         }
         Path logging = etc.resolve("logback.xml");
         if (Files.isReadable(logging)) {
@@ -147,18 +147,18 @@ final class FileChecks {
     /** Checks the files that only their owner may read. A container refuses them if others can. */
     private void secrets() throws IOException {
         for (CheckedNode.Port port : node.transports().values()) {
-            secret(port.file(), port.settings(), "tls.password");
-            secret(port.file(), port.settings(), "tls.keystore");
+            checkSecret(port.file(), port.settings(), "tls.password");
+            checkSecret(port.file(), port.settings(), "tls.keystore");
         }
         String http = "org.consort.http";
         Map<String, String> settings = new EtcFolder(node.home()).read(http);
         // The first start creates the file.
         if (Files.exists(node.home().resolve(settings.getOrDefault("credentials", "")))) {
-            secret(http, settings, "credentials");
+            checkSecret(http, settings, "credentials");
         }
     }
 
-    private void secret(String pid, Map<String, String> settings, String key) throws IOException {
+    private void checkSecret(String pid, Map<String, String> settings, String key) throws IOException {
         String value = settings.getOrDefault(key, "");
         if (value.isEmpty()) {
             return;
@@ -203,7 +203,7 @@ final class FileChecks {
     }
 
     /** If a node's clock went back, other nodes take it for an older incarnation of itself. */
-    private void clock() throws IOException {
+    private void checkClock() throws IOException {
         Path log = node.home().resolve("log/consort.log");
         long ahead = Files.exists(log) ? Files.getLastModifiedTime(log).toMillis() - System.currentTimeMillis() : 0;
         if (ahead > CLOCK_MILLIS) {

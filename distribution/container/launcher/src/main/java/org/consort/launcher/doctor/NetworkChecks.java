@@ -45,7 +45,7 @@ final class NetworkChecks {
         return List.copyOf(outcomes);
     }
 
-    void make() throws IOException, InterruptedException {
+    void run() throws IOException, InterruptedException {
         if (!node.runs()) {
             node.transports().values().forEach(port -> tryPort(port, ", and update the seeds on all nodes"));
             node.http().ifPresent(port -> tryPort(port, ""));
@@ -63,7 +63,7 @@ final class NetworkChecks {
 
     private void tryPort(CheckedNode.Port port, String whereElse) {
         try {
-            bind(new InetSocketAddress(port.host(), port.number()), port.isOfDatagrams());
+            bind(new InetSocketAddress(port.host(), port.number()), port.usesUdp());
         } catch (IOException | IllegalArgumentException e) {
             boolean isTaken = String.valueOf(e.getMessage()).contains("in use");
             if (isTaken) {
@@ -73,7 +73,7 @@ final class NetworkChecks {
                     "the node can't listen on " + port.host() + ":" + port.number() + ": "
                             + (isTaken ? "another process is using that port" : e.getMessage()),
                     isTaken
-                            ? "'ss -" + (port.isOfDatagrams() ? 'u' : 't') + "lnp sport = :" + port.number()
+                            ? "'ss -" + (port.usesUdp() ? 'u' : 't') + "lnp sport = :" + port.number()
                                     + "' shows which one; stop it, or set another 'port' in etc/" + port.file() + ".cfg"
                                     + whereElse
                             : "set 'bind' in etc/" + port.file() + ".cfg to an address of this machine"));
@@ -124,7 +124,7 @@ final class NetworkChecks {
                     "correct etc/" + port.file() + ".cfg or etc/" + group.file() + ".cfg"));
             return;
         }
-        replies.forEach((address, reply) -> judge(group, address, reply));
+        replies.forEach((address, reply) -> evaluate(group, address, reply));
         compareSeeds(group, port, seeds, replies);
     }
 
@@ -167,7 +167,7 @@ final class NetworkChecks {
         return all;
     }
 
-    private void judge(CheckedNode.Group group, String address, SeedProbe.Reply reply) {
+    private void evaluate(CheckedNode.Group group, String address, SeedProbe.Reply reply) {
         reply.member().ifPresent(member -> {
             outcomes.add(member.name() + " at " + address + " answers for group '" + group.name() + "'");
             found.addAll(new AnsweringMember(member, address).compare(node, group));

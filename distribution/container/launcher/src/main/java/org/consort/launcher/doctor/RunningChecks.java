@@ -61,7 +61,7 @@ final class RunningChecks {
             found.add(finding(each.toString()));
         }
         for (Object each : all.get("groups") instanceof List<?> groups ? groups : List.of()) {
-            if (each instanceof Map<?, ?> group && !isWell(group)) {
+            if (each instanceof Map<?, ?> group && !isHealthy(group)) {
                 String what = "group '" + group.get("group") + "' is " + group.get("state") + ": " + group.get("why");
                 found.add(
                         List.of("VOTER_MISSING").equals(group.get("conditions"))
@@ -73,7 +73,7 @@ final class RunningChecks {
     }
 
     /** A group that this node is in may still have a warning, for example that its disk fails. */
-    private static boolean isWell(Map<?, ?> group) {
+    private static boolean isHealthy(Map<?, ?> group) {
         return "ACTIVE".equals(group.get("state"))
                 && !(group.get("conditions") instanceof List<?> conditions && !conditions.isEmpty());
     }

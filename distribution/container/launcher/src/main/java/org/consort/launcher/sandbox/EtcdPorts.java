@@ -20,7 +20,7 @@ import org.consort.launcher.client.ContainerProcess;
 record EtcdPorts(List<Integer> ports) {
 
     private static final String FILE = "org.consort.etcd";
-    private static final String USUAL = "2379,22379,32379";
+    private static final String DEFAULT_PORTS = "2379,22379,32379";
 
     /** The ports of the option {@code --ports}, or those that the members already have, or the usual ones. */
     static EtcdPorts of(Optional<String> option, List<SandboxMember> existing) throws IOException {
@@ -31,7 +31,7 @@ record EtcdPorts(List<Integer> ports) {
                             + ".cfg, so 'consort etcd' has not created it: choose another --folder")));
         }
         checkComplete(existing);
-        List<String> words = List.of(option.orElse(known.isEmpty() ? USUAL : String.join(",", known))
+        List<String> words = List.of(option.orElse(known.isEmpty() ? DEFAULT_PORTS : String.join(",", known))
                 .strip()
                 .split("\\s*,\\s*", -1));
         if (words.size() > Sandbox.MOST_MEMBERS
@@ -39,7 +39,7 @@ record EtcdPorts(List<Integer> ports) {
                 || !words.stream()
                         .allMatch(word -> word.matches("[1-9]\\d{0,4}") && Integer.parseInt(word) <= 65_535)) {
             throw new IllegalArgumentException(
-                    "--ports must be 1 to " + Sandbox.MOST_MEMBERS + " different ports, such as " + USUAL);
+                    "--ports must be 1 to " + Sandbox.MOST_MEMBERS + " different ports, such as " + DEFAULT_PORTS);
         }
         if (!known.isEmpty() && !known.equals(words)) {
             throw new IllegalArgumentException("these nodes already have the ports " + String.join(",", known)

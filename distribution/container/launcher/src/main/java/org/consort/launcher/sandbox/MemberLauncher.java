@@ -14,7 +14,7 @@ import org.consort.launcher.client.ContainerProcess;
 /** Starts the members of the sandbox that do not run, and waits until all see each other. */
 final class MemberLauncher {
 
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final Path base;
     private final List<SandboxMember> members;
@@ -90,7 +90,7 @@ final class MemberLauncher {
                             + " s. They are still running; to find the cause, run:" + System.lineSeparator() + "  "
                             + System.getProperty("consort.command", "consort") + " doctor --home " + member.home());
                 }
-                LockSupport.parkNanos(LOOK_NANOS);
+                LockSupport.parkNanos(POLL_NANOS);
             }
         }
     }

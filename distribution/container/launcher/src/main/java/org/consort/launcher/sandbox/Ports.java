@@ -20,7 +20,7 @@ final class Ports implements AutoCloseable {
     private final List<ServerSocket> held = new ArrayList<>();
 
     /** Returns the wanted port if it is free, else the usual one, else any. */
-    String take(Optional<Integer> wanted, int usual) throws IOException {
+    String reserve(Optional<Integer> wanted, int usual) throws IOException {
         for (int port : List.of(wanted.orElse(usual), usual, 0)) {
             ServerSocket socket = new ServerSocket();
             // Otherwise a port would seem to be in use for a minute after its last connection.

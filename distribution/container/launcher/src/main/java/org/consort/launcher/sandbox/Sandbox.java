@@ -18,10 +18,10 @@ public final class Sandbox {
 
     private static final int OK = 0;
 
-    private static final int USUAL_MEMBERS = 3;
+    private static final int DEFAULT_MEMBERS = 3;
     static final int MOST_MEMBERS = 9;
     private static final int STOP_SECONDS = 20;
-    private static final int USUAL_WAIT_SECONDS = 60;
+    private static final int DEFAULT_WAIT_SECONDS = 60;
 
     private final Path base;
     private final boolean servesEtcd;
@@ -66,8 +66,8 @@ public final class Sandbox {
         Optional<EtcdPorts> etcd =
                 servesEtcd ? Optional.of(EtcdPorts.of(line.value("--ports"), members())) : Optional.empty();
         boolean isNew = members().isEmpty();
-        Duration wait = line.startupWait(USUAL_WAIT_SECONDS);
-        List<SandboxMember> sandboxMembers = makeMembers(etcd);
+        Duration wait = line.startupWait(DEFAULT_WAIT_SECONDS);
+        List<SandboxMember> sandboxMembers = createMembers(etcd);
         MemberLauncher launcher = new MemberLauncher(base, sandboxMembers);
         if (!launcher.isNeeded()) {
             if (etcd.isPresent()) {
@@ -93,7 +93,7 @@ public final class Sandbox {
     }
 
     /** Creates the homes that do not exist yet. */
-    private List<SandboxMember> makeMembers(Optional<EtcdPorts> etcd) throws IOException {
+    private List<SandboxMember> createMembers(Optional<EtcdPorts> etcd) throws IOException {
         String transport = line.value("--transport").orElse("tcp");
         if (!List.of("tcp", "aeron").contains(transport)) {
             throw new IllegalArgumentException("--transport must be tcp or aeron, not '" + transport + "'");
@@ -101,7 +101,7 @@ public final class Sandbox {
         int there = members().size();
         int members = etcd.map(each -> each.ports().size())
                 .or(() -> line.number("--members", 1, MOST_MEMBERS))
-                .orElse(there == 0 ? USUAL_MEMBERS : there);
+                .orElse(there == 0 ? DEFAULT_MEMBERS : there);
         List<SandboxMember> all = IntStream.range(0, Math.max(members, there))
                 .mapToObj(number -> String.valueOf((char) ('a' + number)))
                 .map(name -> new SandboxMember(name, folder.toAbsolutePath().resolve(name)))
@@ -111,8 +111,8 @@ public final class Sandbox {
         }
         Optional<SandboxSecret> secret = SandboxSecret.of(all.get(0));
         for (SandboxMember member : all) {
-            boolean isNew = !member.etc().isThere();
-            member.make(base, transport, secret);
+            boolean isNew = !member.etc().exists();
+            member.create(base, transport, secret);
             if (isNew && etcd.isPresent()) {
                 etcd.get().configure(member, all);
             }

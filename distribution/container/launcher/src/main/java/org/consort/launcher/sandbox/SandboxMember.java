@@ -44,14 +44,14 @@ record SandboxMember(String name, Path home) {
     }
 
     /** Creates the folder from the distribution's configuration, if it does not exist. */
-    void make(Path base, String transport, Optional<SandboxSecret> secret) throws IOException {
-        if (etc().isThere()) {
+    void create(Path base, String transport, Optional<SandboxSecret> secret) throws IOException {
+        if (etc().exists()) {
             return;
         }
         HomeFolders.initialize(base, home, draft -> {});
         etc().set("org.consort.node", Map.of("name", name));
         if (secret.isPresent()) {
-            secret.get().giveTo(this);
+            secret.get().copyTo(this);
         }
         if (!transport.equals("tcp")) {
             Files.deleteIfExists(home.resolve("etc/org.consort.transport.tcp-main.cfg"));
@@ -70,8 +70,8 @@ record SandboxMember(String name, Path home) {
 
     /** Assigns ports: its previous ones if they are free, else the ones for its number, else any. */
     void choosePorts(Ports ports, int number) throws IOException {
-        etc().set(transportFile(), Map.of("port", ports.take(port(transportFile()), Ports.FIRST + number)));
-        etc().set(HTTP_FILE, Map.of("port", ports.take(port(HTTP_FILE), Ports.FIRST_HTTP + number)));
+        etc().set(transportFile(), Map.of("port", ports.reserve(port(transportFile()), Ports.FIRST + number)));
+        etc().set(HTTP_FILE, Map.of("port", ports.reserve(port(HTTP_FILE), Ports.FIRST_HTTP + number)));
     }
 
     private Optional<Integer> port(String file) throws IOException {

@@ -22,7 +22,7 @@ record SandboxSecret(String level, String lines) {
 
     /** Generates a secret for a new sandbox. Otherwise returns that of its first member; empty if it has none. */
     static Optional<SandboxSecret> of(SandboxMember first) throws IOException {
-        if (!first.etc().isThere()) {
+        if (!first.etc().exists()) {
             byte[] random = new byte[BYTES];
             new SecureRandom().nextBytes(random);
             return Optional.of(
@@ -38,7 +38,7 @@ record SandboxSecret(String level, String lines) {
     }
 
     /** Gives a new member a copy that only its owner can read. */
-    void giveTo(SandboxMember member) throws IOException {
+    void copyTo(SandboxMember member) throws IOException {
         Path file = member.home().resolve(FILE);
         Files.deleteIfExists(file);
         Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));

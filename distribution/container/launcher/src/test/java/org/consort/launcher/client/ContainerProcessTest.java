@@ -28,9 +28,9 @@ class ContainerProcessTest {
                         "sh", "-c", "exec 3<&0; sh -c 'read end <&3; : -Dconsort.home=.' & echo $!; exec sleep 60")
                 .directory(home.toFile())
                 .start();
-        try (BufferedReader told =
+        try (BufferedReader output =
                 new BufferedReader(new InputStreamReader(parent.getInputStream(), StandardCharsets.UTF_8))) {
-            long pid = Long.parseLong(told.readLine());
+            long pid = Long.parseLong(output.readLine());
             Files.createDirectories(home.resolve("run"));
             Files.writeString(home.resolve("run/consort.pid"), pid + "\n");
             assertEquals(pid, ContainerProcess.in(home).orElseThrow().pid());

@@ -273,7 +273,7 @@ class DoctorTest {
     }
 
     @Test
-    void a_time_that_a_members_http_tells() throws Exception {
+    void the_time_in_a_members_http_response() throws Exception {
         try (ServerSocket http = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
             answer(http, "HTTP/1.1 404 Not Found\r\nDate: Sat, 01 Jan 2000 00:00:00 GMT\r\nContent-Length: 0\r\n\r\n");
             node(freeAddress());
