@@ -24,9 +24,9 @@ class BackupRunbookTest extends ContainerFixture {
                 "the node has deleted its copy",
                 () -> Files.notExists(home.folder().resolve("data/log-main/backup")),
                 home::log);
-        home.run("restore", folder.resolve("main.backup").toString()).expect(1).says("is running");
+        home.run("restore", folder.resolve("main.backup").toString()).expect(1).prints("is running");
         home.run("log", "verify", home.folder().resolve("data/log-main").toString())
                 .expect(1)
-                .says("in use");
+                .prints("in use");
     }
 }

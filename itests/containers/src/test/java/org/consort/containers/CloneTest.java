@@ -69,11 +69,11 @@ class CloneTest {
 
     @Test
     void what_is_missing_is_named_with_the_package_that_has_it() throws Exception {
-        run("demo").expect(1).says("no JDK of version 17 or later").says("openjdk-17-jdk-headless");
+        run("demo").expect(1).prints("no JDK of version 17 or later").prints("openjdk-17-jdk-headless");
 
         tool("java", JAVA);
         tool("javac", JAVA);
-        run("demo").expect(1).says("no Maven").says("apt-get install maven");
+        run("demo").expect(1).prints("no Maven").prints("apt-get install maven");
     }
 
     @Test
@@ -83,8 +83,8 @@ class CloneTest {
         tool("mvn", MAVEN);
 
         String wanted = "in " + clone.resolve("elsewhere") + " with demo --input a b.txt";
-        run("demo", "--input", "a b.txt").expect(0).says("building").says(wanted);
-        run("demo", "--input", "a b.txt").expect(0).says(wanted);
+        run("demo", "--input", "a b.txt").expect(0).prints("building").prints(wanted);
+        run("demo", "--input", "a b.txt").expect(0).prints(wanted);
 
         assertEquals(List.of("built"), Files.readAllLines(clone.resolve("builds")));
         assertTrue(Files.notExists(clone.resolve("distribution/target/building")));
@@ -102,7 +102,7 @@ class CloneTest {
         run("demo").expect(0);
 
         Files.setLastModifiedTime(pom, FileTime.from(Instant.now().plusSeconds(60)));
-        run("demo").expect(0).says("building");
+        run("demo").expect(0).prints("building");
 
         assertTrue(Files.notExists(stale));
         assertTrue(Files.exists(current));
@@ -114,7 +114,7 @@ class CloneTest {
         tool("javac", JAVA);
         tool("mvn", "#!/bin/sh\necho '[ERROR] a bracket is missing'\nexit 1\n");
 
-        run("demo").expect(1).says("a bracket is missing").says("the build failed");
+        run("demo").expect(1).prints("a bracket is missing").prints("the build failed");
         assertTrue(Files.notExists(clone.resolve("distribution/target/building")));
     }
 

@@ -23,7 +23,7 @@ class ConfigurationFilesTest extends ContainerFixture {
         home.configure("org.consort.http", "\ufeffport = " + TestHome.freePort(), "credentials = tokens");
         Path tokens = Files.writeString(home.folder().resolve("tokens"), "\ufeff# A comment\na = " + "x".repeat(32));
         Files.setPosixFilePermissions(tokens, PosixFilePermissions.fromString("rw-------"));
-        home.run("start", "--wait", "90").expect(0).says("gone");
+        home.run("start", "--wait", "90").expect(0).prints("gone");
         ConsortScript.run(
                         "group",
                         "members",
@@ -32,19 +32,19 @@ class ConfigurationFilesTest extends ContainerFixture {
                         "--home",
                         home.folder().toString())
                 .expect(0)
-                .says("Köln");
+                .prints("Köln");
         home.run("stop").expect(0);
         Files.delete(home.folder().resolve("etc/org.consort.group-gone.cfg"));
         Files.delete(home.folder().resolve("etc/org.consort.http.cfg"));
         home.configure("org.consort.group-broken", "name = broken", "security.secrets = conf\\users");
         storeGroupWithoutFile(home);
 
-        home.run("start", "--wait", "90").expect(2).says("group-broken.cfg can't be read");
+        home.run("start", "--wait", "90").expect(2).prints("group-broken.cfg can't be read");
 
         Await.until("the group without a file", () -> home.status().contains("\"group\":\"kept\""), home::log);
         String status = home.status();
         assertFalse(status.contains("gone") || status.contains("\"group\":\"broken\""), status);
-        home.run("doctor").expect(1).says("group-broken.cfg can't be read");
+        home.run("doctor").expect(1).prints("group-broken.cfg can't be read");
     }
 
     /** As if a program had configured the group {@code kept} through Config Admin. */

@@ -28,33 +28,35 @@ class ConsortScriptTest {
 
     @Test
     void help_lists_the_verbs() throws Exception {
-        ConsortScript.run("help").expect(0).says("start").says("demo");
+        ConsortScript.run("help").expect(0).prints("start").prints("demo");
     }
 
     @Test
     void an_unknown_verb_or_option_is_named() throws Exception {
-        ConsortScript.run("strat").expect(2).says("unknown command 'strat'").says("closest match: start");
-        ConsortScript.run("group", "membres").expect(2).says("'membres'; closest match: members");
-        ConsortScript.run("group", "list", "--jsn").expect(2).says("closest match: --json");
-        ConsortScript.run("group", "list", "--at", "127.0.0.1:1").expect(2).says("no answer from http://127.0.0.1:1/");
-        ConsortScript.run("stop", "--now").expect(1).says("unknown option '--now'");
+        ConsortScript.run("strat").expect(2).prints("unknown command 'strat'").prints("closest match: start");
+        ConsortScript.run("group", "membres").expect(2).prints("'membres'; closest match: members");
+        ConsortScript.run("group", "list", "--jsn").expect(2).prints("closest match: --json");
+        ConsortScript.run("group", "list", "--at", "127.0.0.1:1")
+                .expect(2)
+                .prints("no answer from http://127.0.0.1:1/");
+        ConsortScript.run("stop", "--now").expect(1).prints("unknown option '--now'");
         ConsortScript.run(
                         "start", "--wait", "soon", "--home", folder.resolve("x").toString())
                 .expect(1)
-                .says("'soon'");
+                .prints("'soon'");
     }
 
     @Test
     void a_java_that_is_missing_or_too_old_is_named() throws Exception {
-        ConsortScript.run(Map.of("JAVA_HOME", "/nowhere"), "status").expect(1).says("JAVA_HOME is '/nowhere'");
+        ConsortScript.run(Map.of("JAVA_HOME", "/nowhere"), "status").expect(1).prints("JAVA_HOME is '/nowhere'");
         Path java = Files.createDirectories(folder.resolve("old/bin")).resolve("java");
         Files.writeString(java, "#!/bin/sh\necho 'openjdk version \"11.0.2\"' >&2\n");
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
 
         ConsortScript.run(Map.of("JAVA_HOME", folder.resolve("old").toString()), "status")
                 .expect(1)
-                .says("version 11")
-                .says("needs 17");
+                .prints("version 11")
+                .prints("needs 17");
     }
 
     @Test
@@ -72,8 +74,8 @@ class ConsortScriptTest {
             "127.0.0.1:7800,127.0.0.1:7801"
         };
 
-        ConsortScript.run(words).expect(0).says("created");
-        ConsortScript.run(words).expect(1).says("is already a home");
+        ConsortScript.run(words).expect(0).prints("created");
+        ConsortScript.run(words).expect(1).prints("is already a home");
 
         assertTrue(Files.readString(home.resolve("etc/org.consort.node.cfg")).contains("name = b\n"));
         assertTrue(Files.readString(home.resolve("etc/org.consort.transport.tcp-main.cfg"))
@@ -89,12 +91,12 @@ class ConsortScriptTest {
         for (String port : new String[] {"abc", "99999", "0", "1234567890123"}) {
             ConsortScript.run("create", "--home", home, "--port", port)
                     .expect(1)
-                    .says("--port must be")
-                    .says(port);
+                    .prints("--port must be")
+                    .prints(port);
         }
-        ConsortScript.run("create", "--home", home, "--name", "a b").expect(1).says("not 'a b'");
-        ConsortScript.run("group", "list", "--at", "127.0.0.1:99999").expect(2).says("127.0.0.1:99999");
-        ConsortScript.run("group", "list", "--at", ":7880").expect(2).says("has no host");
+        ConsortScript.run("create", "--home", home, "--name", "a b").expect(1).prints("not 'a b'");
+        ConsortScript.run("group", "list", "--at", "127.0.0.1:99999").expect(2).prints("127.0.0.1:99999");
+        ConsortScript.run("group", "list", "--at", ":7880").expect(2).prints("has no host");
         assertFalse(Files.exists(folder.resolve("new")));
     }
 
@@ -103,7 +105,7 @@ class ConsortScriptTest {
         Path home = folder.resolve("new");
         ConsortScript.run("create", "--home", home.toString(), "--secrets", "/nowhere")
                 .expect(1)
-                .says("can't read secrets in /nowhere");
+                .prints("can't read secrets in /nowhere");
         assertFalse(Files.exists(home));
     }
 
@@ -123,7 +125,7 @@ class ConsortScriptTest {
         Path home = Files.createDirectory(folder.resolve("new"));
         Path secrets = Files.writeString(home.resolve("secrets"), "k7 = 0123456789012345678901234567890123\n");
 
-        ConsortScript.run("create", "--home", home.toString()).expect(1).says(secrets + " already exists");
+        ConsortScript.run("create", "--home", home.toString()).expect(1).prints(secrets + " already exists");
         ConsortScript.run("create", "--home", home.toString(), "--secrets", secrets.toString())
                 .expect(0);
 
@@ -167,7 +169,7 @@ class ConsortScriptTest {
     void a_home_that_cannot_be_made_is_reported() throws Exception {
         Path file = Files.createFile(folder.resolve("file"));
 
-        ConsortScript.run("start", "--home", file.toString()).expect(1).says("cannot create a home in " + file);
+        ConsortScript.run("start", "--home", file.toString()).expect(1).prints("cannot create a home in " + file);
     }
 
     @Test
@@ -178,40 +180,40 @@ class ConsortScriptTest {
         Path configuration = Files.createDirectory(home.resolve("etc"));
 
         Files.setAttribute(home, "unix:uid", 65_534);
-        ConsortScript.run("start", "--home", home.toString()).expect(1).says(home + " belongs to another user");
+        ConsortScript.run("start", "--home", home.toString()).expect(1).prints(home + " belongs to another user");
 
         Files.setAttribute(home, "unix:uid", 0);
         Files.setAttribute(configuration, "unix:uid", 65_534);
-        ConsortScript.run("start", "--home", home.toString()).expect(1).says(configuration + " belongs to another");
+        ConsortScript.run("start", "--home", home.toString()).expect(1).prints(configuration + " belongs to another");
 
         Files.setAttribute(home, "unix:uid", 65_534);
         ConsortScript.run("create", "--home", home.resolve("inner").toString())
                 .expect(1)
-                .says(home + " belongs to another user");
+                .prints(home + " belongs to another user");
     }
 
     @Test
     void a_home_that_is_not_running_is_no_error_to_stop() throws Exception {
         String home = folder.resolve("h").toString();
 
-        ConsortScript.run("stop", "--home", home).expect(0).says("not running");
-        ConsortScript.run("status", "--home", home, "--json").expect(1).says("\"running\":false");
-        ConsortScript.run("shell", "--home", home, "group list").expect(1).says("not running");
+        ConsortScript.run("stop", "--home", home).expect(0).prints("not running");
+        ConsortScript.run("status", "--home", home, "--json").expect(1).prints("\"running\":false");
+        ConsortScript.run("shell", "--home", home, "group list").expect(1).prints("not running");
     }
 
     @Test
     @Tag("full")
     void every_command_has_help_and_is_completed(@TempDir Path empty) throws Exception {
-        ConsortScript.run("--version").expect(0).says("consort " + System.getProperty("consort.version"));
+        ConsortScript.run("--version").expect(0).prints("consort " + System.getProperty("consort.version"));
         Map<String, String> noHome =
                 Map.of("CONSORT_HOME", empty.resolve("home").toString());
         for (String command : ConsortScript.run("completion", "commands")
-                .says("upgrade\n")
-                .says("feature\n")
+                .prints("upgrade\n")
+                .prints("feature\n")
                 .output()
                 .lines()
                 .toList()) {
-            ConsortScript.run(noHome, command, "--help").expect(0).says("consort " + command);
+            ConsortScript.run(noHome, command, "--help").expect(0).prints("consort " + command);
         }
         assertFalse(Files.exists(empty.resolve("home")));
 
@@ -222,6 +224,6 @@ class ConsortScriptTest {
                 """;
         Program.of("bash", "-c", script, ConsortScript.distribution() + "/bin/consort")
                 .run()
-                .says("upgrade\n--force\nmembers\n");
+                .prints("upgrade\n--force\nmembers\n");
     }
 }

@@ -34,20 +34,20 @@ class DemoTest {
                 own().toString());
 
         demo.expect(0)
-                .says("kill -9")
-                .says("runs on quorum; deliveries paused for")
-                .says("ok      every member switched from ring to quorum and back under load")
-                .says("rejoined")
-                .says("had not confirmed")
-                .says("all checks passed");
+                .prints("kill -9")
+                .prints("runs on quorum; deliveries paused for")
+                .prints("ok      every member switched from ring to quorum and back under load")
+                .prints("rejoined")
+                .prints("had not confirmed")
+                .prints("all checks passed");
     }
 
     @Test
     void a_wrong_option_is_named() throws Exception {
-        ConsortScript.run("demo", "--membres", "3").expect(1).says("unknown option '--membres'");
-        ConsortScript.run("demo", "--members", "2").expect(1).says("from 3 to 9");
-        ConsortScript.run("demo", "--members", "3.5").expect(1).says("must be an integer");
-        ConsortScript.run("demo", "--input", "/nowhere").expect(1).says("cannot read");
+        ConsortScript.run("demo", "--membres", "3").expect(1).prints("unknown option '--membres'");
+        ConsortScript.run("demo", "--members", "2").expect(1).prints("from 3 to 9");
+        ConsortScript.run("demo", "--members", "3.5").expect(1).prints("must be an integer");
+        ConsortScript.run("demo", "--input", "/nowhere").expect(1).prints("cannot read");
     }
 
     private Path own() {

@@ -71,8 +71,8 @@ class DeploymentTest {
             get(metrics).expect(401);
             get(metrics, "Authorization", "Bearer " + TOKEN)
                     .expect(200)
-                    .says("consort_group_members{group=\"main\"} 2.0")
-                    .says("security=\"encrypted:k1\"");
+                    .prints("consort_group_members{group=\"main\"} 2.0")
+                    .prints("security=\"encrypted:k1\"");
             assertEquals(0, healthCheck(home(0)), log(0));
             pods.get(0).stop();
         }
@@ -80,7 +80,7 @@ class DeploymentTest {
         Program.jdk("jfr", "print", "--events", "consort.*", recording)
                 .run()
                 .expect(0)
-                .says("consort.ViewInstalled {");
+                .prints("consort.ViewInstalled {");
     }
 
     /** The image's entry point, with what Kubernetes gives a pod. The file {@code hosts} replaces the name server. */

@@ -85,18 +85,18 @@ class DurableTest extends ContainerFixture {
         for (TestHome home : voters) {
             documented(home, "upgrade", "consort-0.2.0");
             assertTrue(documented(home, "status").contains("'counter' is at version level 0 of 1"));
-            home.run("shell", "counter:increment").says("Done");
-            home.run("shell", "counter:negate").says("consort versions raise");
+            home.run("shell", "counter:increment").prints("Done");
+            home.run("shell", "counter:negate").prints("consort versions raise");
             if (home.equals(a)) {
-                run(a, "versions", "raise").expect(1).says("does not support level 1 of 'counter'");
+                run(a, "versions", "raise").expect(1).prints("does not support level 1 of 'counter'");
             }
             load.assertEqualAndComplete(voters);
         }
         assertTrue(documented(a, "versions", "list").matches("(?s).*\ncounter +0 +1.*"));
         assertTrue(documented(a, "versions", "raise").matches("(?s).*\ncounter +1 +1.*"));
-        a.run("shell", "counter:negate").says("Done");
+        a.run("shell", "counter:negate").prints("Done");
         for (TestHome home : voters) {
-            home.run("shell", "counter:value").says("value=-3.");
+            home.run("shell", "counter:value").prints("value=-3.");
         }
 
         run(old, "start", "--wait", "1");
@@ -114,10 +114,10 @@ class DurableTest extends ContainerFixture {
 
     private void repair(TestHome a, TestHome c, RowLoad load) throws Exception {
         c.run("stop").expect(0);
-        run(a, "voters", "remove", "b").expect(1).says("no majority without c");
+        run(a, "voters", "remove", "b").expect(1).prints("no majority without c");
         Files.move(c.folder().resolve("data/log-main"), c.folder().resolve("lost"));
         run(c, "start").expect(0);
-        a.run("status").expect(2).says("consort voters replace c");
+        a.run("status").expect(2).prints("consort voters replace c");
         documented(a, "voters", "replace", "c");
         a.run("status").expect(0);
         load.assertEqualAndComplete(homes.subList(0, 3));

@@ -42,7 +42,7 @@ class EtcdDefaultStackTest extends ContainerFixture {
         assertTrue(post("range", KEY).contains("dmFsdWU="));
         assertFalse(home.log().contains(WARNING));
 
-        home.run("shell", "stack set ring").expect(1).says("storage=memory");
+        home.run("shell", "stack set ring").expect(1).prints("storage=memory");
         home.run("shell", "stack set quorum storage=memory").expect(0);
         home.run("shell", "stack set ring").expect(0);
 
@@ -59,7 +59,7 @@ class EtcdDefaultStackTest extends ContainerFixture {
         post("put", KEY_AND_VALUE);
 
         Await.until("a warning", () -> home.log().contains(WARNING), home::log);
-        home.run("shell", "stack show").expect(0).says("ring");
+        home.run("shell", "stack show").expect(0).prints("ring");
     }
 
     private void start(int times) throws Exception {

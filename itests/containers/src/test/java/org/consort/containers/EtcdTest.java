@@ -50,7 +50,7 @@ class EtcdTest {
                         "--ports",
                         ports.stream().map(String::valueOf).collect(Collectors.joining(",")))
                 .expect(0)
-                .says("etcdctl put");
+                .prints("etcdctl put");
     }
 
     @AfterEach
@@ -70,7 +70,7 @@ class EtcdTest {
         String lease =
                 run("etcdctl", "lease", "grant", "600").expect(0).output().split(" ", 3)[1];
         run("etcdctl", "put", "greeting", "hello", "--lease=" + lease).expect(0);
-        at("b", "db", "get", "etcd", "greeting").expect(0).says("hello");
+        at("b", "db", "get", "etcd", "greeting").expect(0).prints("hello");
         run("etcdctl", "user", "add", "root:secret").expect(0);
         run("etcdctl", "auth", "enable").expect(0);
 
@@ -79,16 +79,16 @@ class EtcdTest {
         }
         consortEtcd("--wait", "150").expect(0);
 
-        run("etcdctl", "get", "greeting").expect(1).says("user name is empty");
+        run("etcdctl", "get", "greeting").expect(1).prints("user name is empty");
         run("etcdctl", "--user=root:secret", "lease", "timetolive", lease, "--keys")
                 .expect(0)
-                .says("[greeting]");
+                .prints("[greeting]");
         assertEquals(401, statusWithoutToken("etcd/row?key=greeting"));
         assertEquals(401, statusWithoutToken("etcd.auth/rows"));
         assertFalse(Files.readString(home("a").resolve("log/consort.log")).contains("guarantees less"));
         at("a", "stack", "set", "quorum", "storage=durable", "--security", "authenticated")
                 .expect(0);
-        run("etcdctl", "--user=root:secret", "get", "greeting").expect(0).says("hello");
+        run("etcdctl", "--user=root:secret", "get", "greeting").expect(0).prints("hello");
     }
 
     private int statusWithoutToken(String path) throws IOException {

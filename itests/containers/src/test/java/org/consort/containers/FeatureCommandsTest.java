@@ -119,30 +119,33 @@ class FeatureCommandsTest {
         write("shop", 1, "org.osgi.framework", JAR_BYTES);
         consort("feature install src/shop.json --at " + SERVERS.get(0))
                 .expect(1)
-                .says("--token FILE");
+                .prints("--token FILE");
         consort("feature install src/shop.json --home home0")
                 .expect(0)
-                .says("transferred 100 %")
-                .says("b: healthy")
-                .says("installed org.example:shop:1");
-        consort("feature show shop --home home1").expect(0).says("shop-core:1").says("allows comments");
+                .prints("transferred 100 %")
+                .prints("b: healthy")
+                .prints("installed org.example:shop:1");
+        consort("feature show shop --home home1")
+                .expect(0)
+                .prints("shop-core:1")
+                .prints("allows comments");
 
         write("shop", 2, "org.example.missing", 1);
         consort("feature update src/shop.json --dry-run --home home1")
                 .expect(1)
-                .says("a: failed")
-                .says("b: failed")
-                .says("org.example.missing");
+                .prints("a: failed")
+                .prints("b: failed")
+                .prints("org.example.missing");
         consort("feature update src/shop.json --where role=b --timeout 30s --json --home home1")
                 .expect(1)
-                .says("\"phase\":\"ROLLED_BACK\"")
-                .says("rolled back: b: ");
+                .prints("\"phase\":\"ROLLED_BACK\"")
+                .prints("rolled back: b: ");
 
         consort("feature remove shop --at " + SERVERS.get(1) + " --token home1/data/http-tokens")
                 .expect(0)
-                .says("removed org.example:shop:1");
-        consort("feature remove shop --home home0").expect(1).says("is not installed");
-        consort("feature history --home home0").expect(0).says("ROLLED_BACK").says("org.example.missing");
+                .prints("removed org.example:shop:1");
+        consort("feature remove shop --home home0").expect(1).prints("is not installed");
+        consort("feature history --home home0").expect(0).prints("ROLLED_BACK").prints("org.example.missing");
     }
 
     @Test
@@ -150,15 +153,15 @@ class FeatureCommandsTest {
         write("desk", 1, "org.osgi.framework", 1);
         consort("shell --home home0 feature install src/desk.json --where role=b")
                 .expect(0)
-                .says("b: healthy");
-        consort("shell --home home1 feature list").expect(0).says("role=b");
+                .prints("b: healthy");
+        consort("shell --home home1 feature list").expect(0).prints("role=b");
 
         write("desk", 2, "org.example.missing", 1);
         consort("shell --home home0 feature update src/desk.json")
                 .expect(1)
-                .says("rolled back: b: ")
-                .says("org.example.missing");
-        consort("shell --home home0 feature remove desk --json").expect(0).says("\"succeeded\":true");
+                .prints("rolled back: b: ")
+                .prints("org.example.missing");
+        consort("shell --home home0 feature remove desk --json").expect(0).prints("\"succeeded\":true");
     }
 
     @Test
@@ -203,11 +206,11 @@ class FeatureCommandsTest {
         TestHome b = homes.get(1);
         b.addToGroup("features.unprotected = false");
         Await.until("b refuses the feature", () -> b.status().contains("security level none"), b::log);
-        b.run("status").expect(2).says("problem: features of group 'test'");
+        b.run("status").expect(2).prints("problem: features of group 'test'");
         Await.until("the probe fails", () -> readiness().body().contains("features of group"), b::log);
         assertEquals(503, readiness().statusCode());
         assertFalse(readiness().body().contains("security"), readiness()::body);
-        consort("feature list --home home0").expect(0).says("security level none");
+        consort("feature list --home home0").expect(0).prints("security level none");
 
         b.addToGroup("features.unprotected = true");
         Await.until(

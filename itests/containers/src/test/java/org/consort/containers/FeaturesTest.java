@@ -94,14 +94,14 @@ class FeaturesTest {
         oldest.deploy("install", reader, "--dry-run")
                 .result()
                 .expect(1)
-                .says("c: failed")
-                .says(Jars.LOAD);
+                .prints("c: failed")
+                .prints(Jars.LOAD);
         group.assertRuns(shop, callers);
         oldest.deploy("install", reader, "")
                 .result()
                 .expect(1)
-                .says("rolled back: c: ")
-                .says(Jars.LOAD);
+                .prints("rolled back: c: ")
+                .prints(Jars.LOAD);
 
         group.assertRuns(shop, callers);
         assertEquals(List.of(), group.starts(reader));
@@ -114,11 +114,11 @@ class FeaturesTest {
         TestFeature next = next("shop");
         oldest.order(next, BE_UNHEALTHY);
 
-        middle.deploy("update", next, "--timeout 2s").result().expect(1).says("the till is empty");
+        middle.deploy("update", next, "--timeout 2s").result().expect(1).prints("the till is empty");
 
         assertEquals(List.of(youngest, middle, oldest), group.starts(next));
         group.assertRuns(shop);
-        youngest.shell("feature history --last 1").says("the till is empty");
+        youngest.shell("feature history --last 1").prints("the till is empty");
     }
 
     @ParameterizedTest
@@ -127,7 +127,7 @@ class FeaturesTest {
         TestFeature next = next("shop");
         Path order = middle.order(next, blocking);
 
-        oldest.deploy("update", next, "--timeout 2s").result().expect(1).says("rolled back: " + middle + ": ");
+        oldest.deploy("update", next, "--timeout 2s").result().expect(1).prints("rolled back: " + middle + ": ");
 
         assertEquals(List.of(youngest, middle), group.starts(next));
         group.assertRunsAt(oldest, shop);
@@ -180,7 +180,7 @@ class FeaturesTest {
         group.awaitStart(next, middle);
 
         youngest.kill();
-        update.result().expect(1).says("rolled back: " + youngest + " left the group");
+        update.result().expect(1).prints("rolled back: " + youngest + " left the group");
         youngest.start();
 
         Await.until("it is ready", youngest::isReady, youngest.home::log);

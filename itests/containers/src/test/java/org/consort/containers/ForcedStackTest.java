@@ -43,24 +43,24 @@ class ForcedStackTest extends ContainerFixture {
         a.run("shell", "submit before").expect(0);
         c.run("shell", "stack set quorum --force --yes")
                 .expect(1)
-                .says("not stuck")
-                .says("--insist");
+                .prints("not stuck")
+                .prints("--insist");
         a.signal("STOP");
         b.signal("STOP");
         Await.until("it is blocked", () -> state(c).contains("BLOCKED"), c::log);
 
-        c.run("shell", "stack set quorum --wait 3s").expect(1).says("may still be: timed out");
-        c.run("shell", "stack set quorum --insist").expect(2).says("--force [--insist]");
+        c.run("shell", "stack set quorum --wait 3s").expect(1).prints("may still be: timed out");
+        c.run("shell", "stack set quorum --insist").expect(2).prints("--force [--insist]");
         c.run("shell", "stack set quorum --force")
                 .expect(1)
-                .says("Entries that only unreachable members had are lost, even if they were acknowledged")
-                .says("is BLOCKED")
-                .says("Nothing was changed")
-                .says("--yes");
+                .prints("Entries that only unreachable members had are lost, even if they were acknowledged")
+                .prints("is BLOCKED")
+                .prints("Nothing was changed")
+                .prints("--yes");
         assertTrue(state(c).contains("BLOCKED"), state(c));
 
-        c.run("shell", "stack set quorum --force --yes").expect(0).says("a,b").says("only a,b had after index");
-        c.run("shell", "group statistics").expect(0).says("quorum over tcp");
+        c.run("shell", "stack set quorum --force --yes").expect(0).prints("a,b").prints("only a,b had after index");
+        c.run("shell", "group statistics").expect(0).prints("quorum over tcp");
         c.run("shell", "submit alone").expect(0);
         assertTrue(c.log().contains("FORCED line="), c.log());
 
@@ -85,7 +85,7 @@ class ForcedStackTest extends ContainerFixture {
         Await.until("it names a command", () -> home.run("status").output().contains("--force"), home::log);
 
         String command = home.advice();
-        home.run("shell", command).expect(1).says("Nothing was changed").says("--yes");
+        home.run("shell", command).expect(1).prints("Nothing was changed").prints("--yes");
         home.run("shell", command + " --yes").expect(0);
 
         home.run("shell", "submit again").expect(0);

@@ -85,10 +85,10 @@ class FullDiskDeploymentTest {
             filler.setLength(filler.length() - freeBytes);
         }
 
-        oldest.deploy("update", next, "").result().expect(1).says("rolled back: " + youngest + ": ");
+        oldest.deploy("update", next, "").result().expect(1).prints("rolled back: " + youngest + ": ");
 
         assertEquals(List.of(), group.starts(next));
-        oldest.shell("feature history --last 1").says("No space left");
+        oldest.shell("feature history --last 1").prints("No space left");
         assertRunsAlsoAfterRestart(previous, youngest);
     }
 
@@ -110,7 +110,7 @@ class FullDiskDeploymentTest {
     void before_the_rollback() throws Exception {
         oldest.order(next, Behaviour.THROW);
 
-        updateAndFill(oldest, youngest).expect(1).says("rolled back: " + oldest + ": ");
+        updateAndFill(oldest, youngest).expect(1).prints("rolled back: " + oldest + ": ");
 
         assertRunsAlsoAfterRestart(previous, youngest);
     }

@@ -283,7 +283,7 @@ class HttpTest extends ContainerFixture {
             home.configure(pid, valid, key + " = x");
             Await.until("the file is refused", () -> home.log().contains("'" + key + "'"), home::log);
         }
-        home.run("status").says("ACTIVE").says(pid + ".cfg is not used");
+        home.run("status").prints("ACTIVE").prints(pid + ".cfg is not used");
     }
 
     /** All that a request could change. */

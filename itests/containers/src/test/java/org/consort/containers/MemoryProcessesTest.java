@@ -15,28 +15,28 @@ class MemoryProcessesTest extends ContainerFixture {
         }
         TestHome a = homes.get(0);
         TestHome b = homes.get(1);
-        a.run("shell", "memory create board 1000000B").expect(0).says("acked");
-        b.run("shell", "memory create board 1000B").expect(1).says("REGION_EXISTS");
-        a.run("shell", "memory write board 64 0x68656c6c6f").expect(0).says("INDEX");
-        b.run("shell", "memory read board 64 --json").expect(0).says("448378203247");
+        a.run("shell", "memory create board 1000000B").expect(0).prints("acked");
+        b.run("shell", "memory create board 1000B").expect(1).prints("REGION_EXISTS");
+        a.run("shell", "memory write board 64 0x68656c6c6f").expect(0).prints("INDEX");
+        b.run("shell", "memory read board 64 --json").expect(0).prints("448378203247");
         b.run("shell", "memory read board 64 --length 20B")
                 .expect(0)
-                .says("6f6c6c6568")
-                .says("olleh");
-        b.run("shell", "memory add board 8 41 --type int").expect(0).says("BEFORE");
+                .prints("6f6c6c6568")
+                .prints("olleh");
+        b.run("shell", "memory add board 8 41 --type int").expect(0).prints("BEFORE");
 
         a.signal("KILL");
 
-        b.run("shell", "memory add board 8 1 --type int").expect(0).says("41");
-        b.run("shell", "memory swap board 8 5 7 --type int").expect(1).says("false    42");
+        b.run("shell", "memory add board 8 1 --type int").expect(0).prints("41");
+        b.run("shell", "memory swap board 8 5 7 --type int").expect(1).prints("false    42");
         a.run("start", "--wait", "60").expect(0);
-        a.run("shell", "memory read board 8 --type int --json").expect(0).says("42");
-        a.run("shell", "memory read board 64 --local").expect(0).says("448378203247");
-        a.run("shell", "memory list").expect(0).says("1000000");
-        a.run("shell", "memory read baord 8").expect(1).says("NO_SUCH_REGION");
-        a.run("shell", "memory read board 999993").expect(1).says("which has 1000000 bytes");
-        a.run("shell", "memory drop board").expect(1).says("--force");
+        a.run("shell", "memory read board 8 --type int --json").expect(0).prints("42");
+        a.run("shell", "memory read board 64 --local").expect(0).prints("448378203247");
+        a.run("shell", "memory list").expect(0).prints("1000000");
+        a.run("shell", "memory read baord 8").expect(1).prints("NO_SUCH_REGION");
+        a.run("shell", "memory read board 999993").expect(1).prints("which has 1000000 bytes");
+        a.run("shell", "memory drop board").expect(1).prints("--force");
         a.run("shell", "memory drop board --force").expect(0);
-        a.run("shell", "help memory").expect(0).says("memory list");
+        a.run("shell", "help memory").expect(0).prints("memory list");
     }
 }

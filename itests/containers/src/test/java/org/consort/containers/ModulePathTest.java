@@ -155,7 +155,7 @@ class ModulePathTest {
                         "shop/shop.Shop")
                 .run()
                 .expect(0)
-                .says("Item[count=12]")
-                .says("revision");
+                .prints("Item[count=12]")
+                .prints("revision");
     }
 }

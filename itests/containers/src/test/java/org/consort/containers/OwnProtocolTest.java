@@ -34,7 +34,7 @@ class OwnProtocolTest {
     @BeforeAll
     void build() throws Exception {
         build = new TemplateBuild(folder);
-        build.maven("verify", "-Dconsort.scale=0.05").expect(0).says("SequencerContractTest");
+        build.maven("verify", "-Dconsort.scale=0.05").expect(0).prints("SequencerContractTest");
     }
 
     @AfterEach
@@ -69,12 +69,12 @@ class OwnProtocolTest {
             homes.get(0)
                     .run("shell", "stack set sequencer")
                     .expect(1)
-                    .says("nothing was changed")
-                    .says("c can't: it has no protocol 'sequencer', only [quorum, ring]");
+                    .prints("nothing was changed")
+                    .prints("c can't: it has no protocol 'sequencer', only [quorum, ring]");
             load.awaitMore(500);
 
             install(homes.get(2));
-            homes.get(2).run("shell", "stack set sequencer").expect(0).says("changed");
+            homes.get(2).run("shell", "stack set sequencer").expect(0).prints("changed");
             load.awaitMore(2_000);
             TestHome other = homes.get(1);
             Await.until(
@@ -83,7 +83,7 @@ class OwnProtocolTest {
                     other::log);
             homes.get(0).run("shell", "stack set sequencer window.bytes=4096").expect(0);
             load.awaitMore(500);
-            other.run("shell", "stack set ring").expect(0).says("changed");
+            other.run("shell", "stack set ring").expect(0).prints("changed");
             load.awaitMore(1_000);
 
             load.endsExactlyOnce();
@@ -103,11 +103,11 @@ class OwnProtocolTest {
         Await.until("the other is reported", () -> statusContains(home, "provides no service"), home::log);
         home.run("status")
                 .expect(2)
-                .says("com.example.late.jar was not installed: it needs package " + spi
+                .prints("com.example.late.jar was not installed: it needs package " + spi
                         + " of version >= 9.0.0 and < 10.0.0, but the available versions are ")
-                .says("com.example.idle 1.0.0 uses " + spi
+                .prints("com.example.idle 1.0.0 uses " + spi
                         + " but provides no service: annotate its class with @Component");
-        home.run("shell", "stack list").expect(0).says("consort-ring").says("transport");
+        home.run("shell", "stack list").expect(0).prints("consort-ring").prints("transport");
     }
 
     private static boolean statusContains(TestHome home, String part) throws Exception {

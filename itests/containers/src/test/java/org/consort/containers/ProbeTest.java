@@ -110,7 +110,7 @@ class ProbeTest extends ContainerFixture {
         home.kill();
 
         home.configure("org.consort.http", "port = " + TestHome.freePort(), "prot = 1");
-        home.run("start", "--wait", "60").says("'prot'");
+        home.run("start", "--wait", "60").prints("'prot'");
 
         assertEquals(NO_ANSWER, status(port, "live"));
     }
@@ -129,15 +129,15 @@ class ProbeTest extends ContainerFixture {
         stall(home, port);
         assertEquals(200, status(port, "live"));
         String command = home.advice();
-        home.run("status").expect(2).says("BLOCKED").says("nothing was ordered for 5 s");
-        home.run("doctor").expect(1).says("nothing was ordered for 5 s").says(command);
+        home.run("status").expect(2).prints("BLOCKED").prints("nothing was ordered for 5 s");
+        home.run("doctor").expect(1).prints("nothing was ordered for 5 s").prints(command);
         assertTrue(
                 home.log().lines().anyMatch(line -> line.matches(".*WARN.*CONSORT-H306.*") && line.contains(command)),
                 home::log);
 
         home.run("shell", command + " --yes").expect(0);
         home.run("shell", "submit again").expect(0);
-        home.run("shell", "group statistics").says("faulty{window.bytes=90000}");
+        home.run("shell", "group statistics").prints("faulty{window.bytes=90000}");
 
         Files.createFile(home.folder().resolve("throw"));
         home.run("shell", "submit fatal");

@@ -27,17 +27,17 @@ class ProcessesTest extends ContainerFixture {
 
         // An editor may leave a space after the name.
         home.configure("org.consort.group-" + TestHome.GROUP, "name = " + TestHome.GROUP + " ");
-        home.run("status").expect(1).says("not running");
-        home.run("start").expect(0).says("ACTIVE");
-        home.run("status").expect(0).says(TestHome.GROUP);
+        home.run("status").expect(1).prints("not running");
+        home.run("start").expect(0).prints("ACTIVE");
+        home.run("status").expect(0).prints(TestHome.GROUP);
         assertTrue(home.status().contains("\"healthy\":true"), home.status());
-        home.run("start").expect(0).says("already running");
+        home.run("start").expect(0).prints("already running");
         Files.writeString(
                 home.folder().resolve("log/consort.log"), "CONSORT-H709 earlier\n", StandardOpenOption.APPEND);
         String output = home.run("stop")
                 .expect(0)
-                .says("stopped")
-                .says("had the only copy")
+                .prints("stopped")
+                .prints("had the only copy")
                 .output();
         assertFalse(output.contains("earlier"), "it repeats the warning of an earlier stop: " + output);
         home.run("status").expect(1);
@@ -50,7 +50,7 @@ class ProcessesTest extends ContainerFixture {
         home.run("start").expect(0);
         home.signal("STOP");
 
-        home.run("status").expect(2).says("did not answer");
+        home.run("status").expect(2).prints("did not answer");
 
         home.signal("CONT");
         home.run("status").expect(0);
@@ -75,8 +75,8 @@ class ProcessesTest extends ContainerFixture {
         TestHome home = make("a").get(0);
         home.configure("org.consort.group-" + TestHome.GROUP, "name = " + TestHome.GROUP, "hartbeat.ms = 100");
 
-        home.run("start").expect(2).says("hartbeat.ms").says("heartbeat.ms");
-        home.run("status").expect(2).says("hartbeat.ms");
+        home.run("start").expect(2).prints("hartbeat.ms").prints("heartbeat.ms");
+        home.run("status").expect(2).prints("hartbeat.ms");
         assertTrue(home.log().contains("hartbeat.ms"), home.log());
 
         home.configure("org.consort.group-" + TestHome.GROUP, "name = " + TestHome.GROUP, "heartbeat.ms = 100");
@@ -108,7 +108,7 @@ class ProcessesTest extends ContainerFixture {
         home.configure("org.consort.scheduler-" + TestHome.GROUP, "group = " + TestHome.GROUP, "slots = 1");
 
         Await.until("the refusal", () -> home.run("status").output().contains("runs no jobs here"), home::log);
-        home.run("status").expect(2).says("set 'unprotected = true'");
+        home.run("status").expect(2).prints("set 'unprotected = true'");
     }
 
     @Test
@@ -131,7 +131,7 @@ class ProcessesTest extends ContainerFixture {
                             .statusCode());
         }
 
-        home.run("shell", "stack show").expect(0).says("encrypted");
+        home.run("shell", "stack show").expect(0).prints("encrypted");
     }
 
     @ParameterizedTest
@@ -145,8 +145,8 @@ class ProcessesTest extends ContainerFixture {
     "$0" %s
     """.formatted(TestHome.freePort(), verb))
                 .expect(1)
-                .says("is full")
-                .says("free some space");
+                .prints("is full")
+                .prints("free some space");
     }
 
     @Test
@@ -164,7 +164,7 @@ class ProcessesTest extends ContainerFixture {
                 rm "$HOME/secrets/filler"
                 "$0" start --wait 60
                 """.formatted(TestHome.freePort(), TestHome.freePort()))
-                .says("No space left")
+                .prints("No space left")
                 .expect(0);
     }
 

@@ -85,8 +85,12 @@ class ReplicatedServiceTest extends ContainerFixture {
         awaitMore(left);
         primary.run("start", "--wait", "60").expect(0);
         awaitMore(callers);
-        homes.get(2).run("shell", "service list").expect(0).says("hot-standby").says("active");
-        homes.get(2).run("shell", "service remove none --force").says("there is no service 'none'");
+        homes.get(2)
+                .run("shell", "service list")
+                .expect(0)
+                .prints("hot-standby")
+                .prints("active");
+        homes.get(2).run("shell", "service remove none --force").prints("there is no service 'none'");
         assertNothingLost(callers, () -> diagnostics(callers));
     }
 

@@ -78,16 +78,16 @@ class RestrictedHomeTest {
         consort("db create t").expect(0);
         consort("db put t größe zwölf").expect(0);
         consort("db put t grüße elf").expect(0);
-        consort("db get t größe").expect(0).says("zwölf");
-        consort("db get t grüße").expect(0).says("elf");
+        consort("db get t größe").expect(0).prints("zwölf");
+        consort("db get t grüße").expect(0).prints("elf");
         runJob("größe");
-        consort("job output j").expect(0).says("größe");
+        consort("job output j").expect(0).prints("größe");
         consort("status").expect(0);
 
         consort("stack set quorum").expect(0);
 
-        consort("status").expect(2).says("can't be written").says("the group runs on 'quorum'");
-        consort("doctor").expect(1).says("give the container's user write access to etc/");
+        consort("status").expect(2).prints("can't be written").prints("the group runs on 'quorum'");
+        consort("doctor").expect(1).prints("give the container's user write access to etc/");
     }
 
     @Test
@@ -96,14 +96,14 @@ class RestrictedHomeTest {
         runJob("confidential");
         for (String words : List.of("job show j", "job output j")) {
             String command = "dist/bin/consort " + words + " --at 127.0.0.1:" + port;
-            as(user(OTHER_USER), command).expect(1).says("can contain secrets");
-            as(user(NOBODY), command).expect(0).says("confidential");
+            as(user(OTHER_USER), command).expect(1).prints("can contain secrets");
+            as(user(NOBODY), command).expect(0).prints("confidential");
         }
         as(user(OTHER_USER), "dist/bin/consort job list --at 127.0.0.1:" + port)
                 .expect(1)
-                .says("can contain secrets");
+                .prints("can contain secrets");
         for (String own : List.of("log", "data")) {
-            as(user(OTHER_USER), "ls größe/" + own).says("Permission denied");
+            as(user(OTHER_USER), "ls größe/" + own).prints("Permission denied");
         }
     }
 

@@ -38,44 +38,44 @@ class RunningContainerTest {
     @Test
     @Order(1) // It expects the first stack.
     void the_shell_shows_the_group_and_submits_to_it() throws Exception {
-        home.run("shell", "group", "list").expect(0).says(TestHome.GROUP).says("ACTIVE");
-        home.run("shell", "group members --json").expect(0).says("\"name\":\"a\"");
-        home.run("shell", "group view").expect(0).says("MAJORITY");
-        home.run("shell", "versions list").expect(0).says("host");
-        home.run("shell", "group history").expect(0).says("CHANGES");
-        home.run("shell", "submit hello").expect(0).says("INDEX");
-        home.run("shell", "stack show").expect(0).says("ring");
+        home.run("shell", "group", "list").expect(0).prints(TestHome.GROUP).prints("ACTIVE");
+        home.run("shell", "group members --json").expect(0).prints("\"name\":\"a\"");
+        home.run("shell", "group view").expect(0).prints("MAJORITY");
+        home.run("shell", "versions list").expect(0).prints("host");
+        home.run("shell", "group history").expect(0).prints("CHANGES");
+        home.run("shell", "submit hello").expect(0).prints("INDEX");
+        home.run("shell", "stack show").expect(0).prints("ring");
     }
 
     @Test
     void the_shell_changes_what_the_group_runs_on() throws Exception {
-        home.run("shell", "stack set ring window.bytes=90000").expect(0).says("EPOCH");
-        home.run("shell", "stack show").expect(0).says("window.bytes=90000");
+        home.run("shell", "stack set ring window.bytes=90000").expect(0).prints("EPOCH");
+        home.run("shell", "stack show").expect(0).prints("window.bytes=90000");
         home.run("shell", "stack set rign")
                 .expect(1)
-                .says("nothing was changed")
-                .says("no protocol 'rign'");
-        home.run("shell", "stack set quorum").expect(0).says("changed");
-        home.run("shell", "submit hello").expect(0).says("INDEX");
-        home.run("shell", "stack set ring").expect(0).says("changed");
-        home.run("shell", "stack set ring windw.bytes=9").expect(1).says("closest match: 'window.bytes'");
-        home.run("shell", "stack set").expect(2).says("PROTOCOL is missing");
+                .prints("nothing was changed")
+                .prints("no protocol 'rign'");
+        home.run("shell", "stack set quorum").expect(0).prints("changed");
+        home.run("shell", "submit hello").expect(0).prints("INDEX");
+        home.run("shell", "stack set ring").expect(0).prints("changed");
+        home.run("shell", "stack set ring windw.bytes=9").expect(1).prints("closest match: 'window.bytes'");
+        home.run("shell", "stack set").expect(2).prints("PROTOCOL is missing");
     }
 
     @Test
     void the_shell_answers_wrong_input_with_what_would_be_right() throws Exception {
-        home.run("shell", "group view tset").expect(1).says("no group 'tset'").says("closest match: 'test'");
-        home.run("shell", "group veiw").expect(2).says("closest match: view").says("usage: group");
-        home.run("shell", "group list --jsno").expect(2).says("unknown option '--jsno'");
-        home.run("shell", "submit test x --level atmoic").expect(1).says("'level' is 'atmoic'");
-        home.run("shell", "submit more words than one").expect(2).says("quotes");
+        home.run("shell", "group view tset").expect(1).prints("no group 'tset'").prints("closest match: 'test'");
+        home.run("shell", "group veiw").expect(2).prints("closest match: view").prints("usage: group");
+        home.run("shell", "group list --jsno").expect(2).prints("unknown option '--jsno'");
+        home.run("shell", "submit test x --level atmoic").expect(1).prints("'level' is 'atmoic'");
+        home.run("shell", "submit more words than one").expect(2).prints("quotes");
         home.run("shell", "nonsense")
                 .expect(1)
-                .says("unknown command 'nonsense'")
-                .says("'help' lists all commands");
-        home.run("shell", "help").expect(0).says("group list|").says("submit");
-        home.run("shell", "help group").expect(0).says("group members [GROUP]");
-        home.run("shell", "group --help").expect(0).says("group members [GROUP]");
+                .prints("unknown command 'nonsense'")
+                .prints("'help' lists all commands");
+        home.run("shell", "help").expect(0).prints("group list|").prints("submit");
+        home.run("shell", "help group").expect(0).prints("group members [GROUP]");
+        home.run("shell", "group --help").expect(0).prints("group members [GROUP]");
     }
 
     @Test
@@ -111,9 +111,9 @@ class RunningContainerTest {
                 home::log);
         home.run("status")
                 .expect(2)
-                .says("its name must be org.consort.group-NAME.cfg")
-                .says("a container has only one node")
-                .says("deploy/junk.jar was not installed");
+                .prints("its name must be org.consort.group-NAME.cfg")
+                .prints("a container has only one node")
+                .prints("deploy/junk.jar was not installed");
 
         Files.delete(junk);
         Files.delete(home.folder().resolve("etc/org.consort.group.cfg"));

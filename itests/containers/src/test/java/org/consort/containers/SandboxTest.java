@@ -37,28 +37,28 @@ class SandboxTest {
     void a_sandbox_starts_serves_clients_and_stops() throws Exception {
         sandbox("--wait", "120", "--members", "2")
                 .expect(0)
-                .says("a group of 2 formed")
-                .says("http://127.0.0.1:");
-        sandbox().expect(0).says("is already running");
+                .prints("a group of 2 formed")
+                .prints("http://127.0.0.1:");
+        sandbox().expect(0).prints("is already running");
 
-        at("a", "group", "members").expect(0).says("tcp+encrypted:k1=127.0.0.1:");
+        at("a", "group", "members").expect(0).prints("tcp+encrypted:k1=127.0.0.1:");
         at("a", "submit", "main", "two chairs", "--id", "x1", "--json")
                 .expect(0)
-                .says("\"outcome\":\"acked\"");
+                .prints("\"outcome\":\"acked\"");
         at("a", "db", "create", "stock").expect(0);
         at("b", "db", "put", "stock", "a key", "a=b").expect(0);
-        at("a", "db", "get", "stock", "a key").expect(0).says("a=b");
-        at("a", "db", "put", "stock", "a key", "c", "--if", "1").expect(1).says("nothing was changed");
-        at("b", "stack", "set", "quorum").expect(0).says("changed");
+        at("a", "db", "get", "stock", "a key").expect(0).prints("a=b");
+        at("a", "db", "put", "stock", "a key", "c", "--if", "1").expect(1).prints("nothing was changed");
+        at("b", "stack", "set", "quorum").expect(0).prints("changed");
 
-        at("a", "doctor").expect(0).says("b at 127.0.0.1:").says("no problems found");
+        at("a", "doctor").expect(0).prints("b at 127.0.0.1:").prints("no problems found");
 
         long pid = Long.parseLong(
                 Files.readString(folder.resolve("s/b/run/consort.pid")).trim());
-        sandbox("stop").expect(0).says("stopped");
+        sandbox("stop").expect(0).prints("stopped");
         assertTrue(ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty());
         assertEquals(1, sandbox("status").code());
-        at("a", "group", "list").expect(2).says("no answer from");
-        at("b", "doctor").expect(1).says("no other node of group 'main' is running");
+        at("a", "group", "list").expect(2).prints("no answer from");
+        at("b", "doctor").expect(1).prints("no other node of group 'main' is running");
     }
 }

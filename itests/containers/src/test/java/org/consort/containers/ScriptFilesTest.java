@@ -52,53 +52,53 @@ class ScriptFilesTest {
             })
     void what_another_user_controls_is_refused(String lines) throws Exception {
         assertTrue(System.getProperty("user.name").equals("root"), "only root can make files of another user");
-        shell(lines).expect(1).says("belongs to another user");
+        shell(lines).expect(1).prints("belongs to another user");
     }
 
     @Test
     void a_folder_that_all_can_write_to_has_to_be_sticky_or_trusted() throws Exception {
-        shell("mkdir -m 777 p; consort create --home p/a").expect(1).says("all users can write to");
+        shell("mkdir -m 777 p; consort create --home p/a").expect(1).prints("all users can write to");
         assertFalse(Files.exists(folder.resolve("p/a")));
         shell("CONSORT_TRUST_FOLDERS=yes consort create --home p/a").expect(0);
         shell("chmod +t p; ln -s \"$PWD/p\" link; consort create --home link/b").expect(0);
-        shell("consort create --home p").expect(1).says("all users can write to");
+        shell("consort create --home p").expect(1).prints("all users can write to");
     }
 
     @Test
     void folders_that_all_could_read_are_closed() throws Exception {
         shell("mkdir h; mkdir -m 755 h/log; mkdir -m 750 h/data; consort create --home h")
                 .expect(0);
-        shell("ls -ld h/log").says("drwx------");
-        shell("ls -ld h/data").says("drwxr-x---");
+        shell("ls -ld h/log").prints("drwx------");
+        shell("ls -ld h/data").prints("drwxr-x---");
     }
 
     @Test
     void a_home_gets_a_writable_copy_of_an_etc_that_is_a_link_and_read_only() throws Exception {
         shell("mv dist/etc .; ln -s \"$PWD/etc\" dist/etc; chmod -R a-w etc; consort create --home h --name a")
                 .expect(0);
-        shell("ls -l h/etc/org.consort.node.cfg").says("-rw");
-        shell("cat etc/org.consort.node.cfg").says("name = node-1");
+        shell("ls -l h/etc/org.consort.node.cfg").prints("-rw");
+        shell("cat etc/org.consort.node.cfg").prints("name = node-1");
     }
 
     @Test
     void create_refuses_what_a_node_would_refuse() throws Exception {
         for (String seeds : new String[] {"a:1,a:99999", "a:x", "a:1;b:2"}) {
-            shell("consort create --home h --seeds '" + seeds + "'").expect(1).says("--seeds must be");
+            shell("consort create --home h --seeds '" + seeds + "'").expect(1).prints("--seeds must be");
         }
-        shell("consort create --home h --name " + "x".repeat(65)).expect(1).says("at most 64");
-        shell("echo 'k1 =' >s; consort create --home h --secrets s").expect(1).says("at least 32");
+        shell("consort create --home h --name " + "x".repeat(65)).expect(1).prints("at most 64");
+        shell("echo 'k1 =' >s; consort create --home h --secrets s").expect(1).prints("at least 32");
 
         Files.writeString(folder.resolve("s"), "\ufeffk1 = " + "x".repeat(32) + "\r\n\r\nk2 = " + "y".repeat(32));
         shell("consort create --home h --secrets s --seeds 'a:1, [::1]:2,fast@dns:b:3,file:/s'")
                 .expect(0);
-        shell("cat h/etc/org.consort.group-main.cfg").says("encrypted:k1");
+        shell("cat h/etc/org.consort.group-main.cfg").prints("encrypted:k1");
     }
 
     @Test
     void mounted_secrets_do_not_replace_that_of_a_created_home() throws Exception {
         shell("consort create --home h; mkdir s; CONSORT_HOME=h CONSORT_SECRETS=s dist/deployment/container/entrypoint")
                 .expect(1)
-                .says("would replace h/secrets");
+                .prints("would replace h/secrets");
         assertEquals(-1, Files.mismatch(folder.resolve("h/secrets"), folder.resolve(".config/consort/secrets")));
     }
 
@@ -114,14 +114,14 @@ class ScriptFilesTest {
 
         assertFalse(Files.exists(folder.resolve("dist/etc/org.consort.http.cfg")));
         assertEquals("mine\nmine\n", shell("cat dist/secrets dist/tokens").output());
-        shell("mkdir -p dist/.upgrade/old/lib; consort upgrade next").expect(1).says("did not finish");
+        shell("mkdir -p dist/.upgrade/old/lib; consort upgrade next").expect(1).prints("did not finish");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"LANG=xx_XX.UTF-8", "LC_CTYPE=UTF-8", "LANG=C.UTF-8 LC_TIME=xx_XX.UTF-8"})
     void letters_beyond_ascii_survive_a_locale_that_is_not_installed(String locale) throws Exception {
         Files.writeString(folder.resolve("word"), "Köln");
-        shell(locale + " \"$0/bin/consort\" $(cat word)").says("unknown command 'Köln'");
+        shell(locale + " \"$0/bin/consort\" $(cat word)").prints("unknown command 'Köln'");
     }
 
     @Test
@@ -130,6 +130,6 @@ class ScriptFilesTest {
         shell("consort create --home h").expect(0);
         assertTrue(shell(mount + "true").code() == 0, "needs the right to mount a file system");
 
-        shell(mount + "\"$0/bin/consort\" doctor --home h").expect(1).says("h/data is full");
+        shell(mount + "\"$0/bin/consort\" doctor --home h").expect(1).prints("h/data is full");
     }
 }

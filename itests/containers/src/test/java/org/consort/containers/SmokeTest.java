@@ -30,7 +30,7 @@ class SmokeTest extends ContainerFixture {
             first.run("shell", "db put t early kept").expect(0);
             first.run("shell", "db put t early lost --if 7000000000000000")
                     .expect(1)
-                    .says("not 7000000000000000");
+                    .prints("not 7000000000000000");
             load.begin(homes.size());
             for (String stack : List.of("quorum --transport aeron", "ring --transport tcp")) {
                 last.run("shell", "stack set " + stack).expect(0);
@@ -48,8 +48,8 @@ class SmokeTest extends ContainerFixture {
 
             start(first);
             awaitMembers(last, "c", "a");
-            first.run("shell", "db get t early").expect(0).says("kept");
-            first.run("shell", "db get t late").expect(0).says("kept");
+            first.run("shell", "db get t early").expect(0).prints("kept");
+            first.run("shell", "db get t late").expect(0).prints("kept");
             assertServesPages(last, httpPort);
         }
         // A kill would leave the files of Aeron in shared memory.

@@ -125,7 +125,7 @@ record TestHome(Path folder, String name, String address) {
 
     /** The shell command that {@code status} recommends for a blocked group. */
     String advice() throws IOException, InterruptedException {
-        String status = run("status").says("consort shell \"").output();
+        String status = run("status").prints("consort shell \"").output();
         return status.replaceFirst("(?s).*?consort shell \"([^\"]*)\".*", "$1");
     }
 

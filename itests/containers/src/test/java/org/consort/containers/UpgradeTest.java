@@ -87,8 +87,8 @@ class UpgradeTest {
 
     private void assertServes(String version) throws Exception {
         consort("status").expect(0);
-        consort("db", "get", "t", "x").expect(0).says("kept");
-        consort("shell", "lb consort-host").expect(0).says(version);
+        consort("db", "get", "t", "x").expect(0).prints("kept");
+        consort("shell", "lb consort-host").expect(0).prints(version);
         assertTrue(Files.readString(installed.resolve("etc/org.consort.group-main.cfg"))
                 .contains("durable"));
     }
@@ -103,14 +103,14 @@ class UpgradeTest {
 
         Await.until("the file is read", () -> consort("status").code() == 2, () -> "see the container's log");
 
-        consort("upgrade", folder.resolve("next.tar.gz").toString()).expect(0).says("upgraded");
+        consort("upgrade", folder.resolve("next.tar.gz").toString()).expect(0).prints("upgraded");
 
         Files.delete(stray);
         Await.until("no problem is left", () -> consort("status").code() == 0, () -> "see the container's log");
         assertServes("99.0.0");
         assertFalse(bundles(installed).toString().contains(VERSION));
 
-        consort("upgrade", folder.resolve("output").toString()).expect(1).says("cannot unpack");
+        consort("upgrade", folder.resolve("output").toString()).expect(1).prints("cannot unpack");
         for (Path jar : bundles(next)) {
             Files.write(jar, new byte[1]);
         }
@@ -118,7 +118,7 @@ class UpgradeTest {
         // Nor is an earlier problem a reason to keep a version that does not start.
         Files.writeString(stray, "name = main\n");
         Await.until("the file is read", () -> consort("status").code() == 2, () -> "see the container's log");
-        consort("upgrade", next.toString()).expect(1).says("restoring the old version");
+        consort("upgrade", next.toString()).expect(1).prints("restoring the old version");
         Files.delete(stray);
         Await.until("no problem is left", () -> consort("status").code() == 0, () -> "see the container's log");
 
@@ -132,7 +132,7 @@ class UpgradeTest {
         Path next = next();
         Files.write(next.resolve("bundles/20/consort-http-99.0.0.jar"), new byte[1]);
 
-        consort("upgrade", next.toString()).expect(1).says("cannot install").says("restoring the old version");
+        consort("upgrade", next.toString()).expect(1).prints("cannot install").prints("restoring the old version");
 
         // OSGi writes 0.1.0-SNAPSHOT as 0.1.0.SNAPSHOT.
         assertServes(VERSION.replace('-', '.'));
@@ -149,6 +149,6 @@ class UpgradeTest {
         assertServes("99.0.0");
         String hosts = consort("shell", "lb consort-host").output();
         assertEquals(1, hosts.lines().filter(line -> line.contains(":: Host")).count(), hosts);
-        shell("cat", "consort/log/console.log").says(Jars.of("consort-host").getFileName() + ", because ");
+        shell("cat", "consort/log/console.log").prints(Jars.of("consort-host").getFileName() + ", because ");
     }
 }

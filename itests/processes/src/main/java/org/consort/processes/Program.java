@@ -29,7 +29,7 @@ public final class Program {
         }
 
         /** Fails unless the output contains this text. */
-        public Result says(String part) {
+        public Result prints(String part) {
             if (!output.contains(part)) {
                 throw new AssertionError("'" + part + "' is missing in:\n" + output);
             }

@@ -209,7 +209,8 @@ public enum QuorumRuns implements Runs {
             String who = RandomSchedules.name(random.below(schedule.members()));
             ProtocolStack stack =
                     new ProtocolStack(random.chance(0.6) ? QuorumFactory.TYPE : RingFactory.TYPE, Map.of());
-            changes.add(new Schedule.Timed(random.between(0, schedule.load().millis()), new Fault.Restack(who, stack)));
+            changes.add(
+                    new Schedule.Timed(random.between(0, schedule.load().millis()), new Fault.ChangeStack(who, stack)));
         }
         return schedule.withExtraFaults(changes);
     }

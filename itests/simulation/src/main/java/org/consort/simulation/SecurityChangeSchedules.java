@@ -38,10 +38,10 @@ final class SecurityChangeSchedules {
     static Schedule in(Schedule schedule) {
         SeededRandom random = new SeededRandom(schedule.seed() + 5);
         List<Schedule.Timed> faults = schedule.faults().stream()
-                .map(timed -> timed.fault() instanceof Fault.Restack change && random.chance(0.8)
+                .map(timed -> timed.fault() instanceof Fault.ChangeStack change && random.chance(0.8)
                         ? new Schedule.Timed(
                                 timed.atMillis(),
-                                new Fault.Restack(
+                                new Fault.ChangeStack(
                                         change.who(), change.stack().secured(LEVELS.get(random.below(LEVELS.size())))))
                         : timed)
                 .toList();

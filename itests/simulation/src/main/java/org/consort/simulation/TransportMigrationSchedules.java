@@ -23,13 +23,14 @@ final class TransportMigrationSchedules {
     static Schedule in(Schedule schedule) {
         SeededRandom random = new SeededRandom(schedule.seed() + 3);
         List<Schedule.Timed> faults = schedule.faults().stream()
-                .map(timed -> timed.fault() instanceof Fault.Restack change
-                        ? new Schedule.Timed(timed.atMillis(), new Fault.Restack(change.who(), over(change, random)))
+                .map(timed -> timed.fault() instanceof Fault.ChangeStack change
+                        ? new Schedule.Timed(
+                                timed.atMillis(), new Fault.ChangeStack(change.who(), over(change, random)))
                         : timed)
                 .toList();
         List<Schedule.Timed> stale = new ArrayList<>();
         for (Schedule.Timed timed : faults) {
-            if (timed.fault() instanceof Fault.Restack change && random.chance(0.5)) {
+            if (timed.fault() instanceof Fault.ChangeStack change && random.chance(0.5)) {
                 String whom = RandomSchedules.name(random.below(schedule.members()));
                 long at = timed.atMillis() + random.between(10, 150);
                 stale.add(new Schedule.Timed(at, new Fault.StaleEvidence(change.who(), whom)));
@@ -38,7 +39,7 @@ final class TransportMigrationSchedules {
         return schedule.faults(faults.toArray(new Schedule.Timed[0])).withExtraFaults(stale);
     }
 
-    private static ProtocolStack over(Fault.Restack change, SeededRandom random) {
+    private static ProtocolStack over(Fault.ChangeStack change, SeededRandom random) {
         return random.chance(0.8) ? change.stack().over(random.chance(0.6) ? OTHER : FIRST) : change.stack();
     }
 
@@ -52,7 +53,7 @@ final class TransportMigrationSchedules {
             long at = schedule.faults().isEmpty() || random.chance(0.4)
                     ? random.between(0, schedule.load().millis())
                     : Math.max(0, random.pick(schedule.faults()).atMillis() - random.between(0, 60));
-            moves.add(new Schedule.Timed(at, new Fault.Restack(who, new ProtocolStack(protocol, settings))));
+            moves.add(new Schedule.Timed(at, new Fault.ChangeStack(who, new ProtocolStack(protocol, settings))));
         }
         return in(schedule.withExtraFaults(moves));
     }

@@ -78,7 +78,8 @@ class CollectivesTest {
             case 1 -> new Fault.Split(Set.of(who), random.between(100, 600));
             case 2 -> new Fault.Break(who, RandomSchedules.name(random.below(MEMBERS)));
             case 3 ->
-                new Fault.Restack(who, ProtocolStack.of(random.chance(0.5) ? RingFactory.TYPE : QuorumFactory.TYPE));
+                new Fault.ChangeStack(
+                        who, ProtocolStack.of(random.chance(0.5) ? RingFactory.TYPE : QuorumFactory.TYPE));
             case 4 -> new Fault.Replace(who, Fault.Part.MODEL, random.between(1, 150));
             default -> new Fault.Crash(who, random.chance(0.7), random.between(50, 300));
         };

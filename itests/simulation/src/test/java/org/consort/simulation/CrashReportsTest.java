@@ -35,7 +35,7 @@ class CrashReportsTest {
         for (long gap = 10; gap <= 40; gap += 2) {
             for (long seed = 1; seed <= Seeds.scaled(5); seed++) {
                 List<Schedule.Timed> faults = new ArrayList<>();
-                faults.add(at(1_000, new Fault.Restack("a", next)));
+                faults.add(at(1_000, new Fault.ChangeStack("a", next)));
                 for (String who : List.of("b", "c")) {
                     faults.add(at(900, new Fault.DiskSlow(who, seed % 2 * 30_000, 1_000)));
                     faults.add(at(1_000 + gap, new Fault.Crash(who, false, RETURN_MILLIS)));
@@ -52,7 +52,7 @@ class CrashReportsTest {
         for (long seed = 1; seed <= Seeds.scaled(4); seed++) {
             List<Schedule.Timed> faults = List.of(
                     at(200, new Fault.Pause("c", 230)),
-                    at(300, new Fault.Restack("a", next)),
+                    at(300, new Fault.ChangeStack("a", next)),
                     at(1_200, new Fault.Crash("a", true, -1)),
                     at(1_200, new Fault.Crash("b", true, -1)));
             continues("c", seed, 3, faults);

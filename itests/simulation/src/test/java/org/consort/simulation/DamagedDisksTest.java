@@ -108,7 +108,7 @@ class DamagedDisksTest {
             // Disks that go back in time, and nodes that are cut off, may then be in an earlier epoch.
             ProtocolStack other =
                     ProtocolStack.of("quorum").with("storage", "durable").with("election.timeout.ms", "160");
-            faults.add(new Schedule.Timed(random.between(0, OUTAGE_MILLIS), new Fault.Restack("b", other)));
+            faults.add(new Schedule.Timed(random.between(0, OUTAGE_MILLIS), new Fault.ChangeStack("b", other)));
         }
         long restartMillis = 1;
         for (String node : startingOrder) {

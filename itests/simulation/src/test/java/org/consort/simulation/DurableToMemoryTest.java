@@ -58,8 +58,8 @@ class DurableToMemoryTest {
     @Test
     void a_log_is_not_given_up_by_an_omitted_setting_or_by_force() {
         for (Fault mistake : List.of(
-                new Fault.Restack("b", QUORUM),
-                new Fault.Restack("b", RING),
+                new Fault.ChangeStack("b", QUORUM),
+                new Fault.ChangeStack("b", RING),
                 new Fault.Force("b", MEMORY, Force.EVEN_IF_ORDERING))) {
             History history = run(1, List.of(at(CHANGE_MILLIS, mistake), at(1_500, new Fault.KillAll(true, 100))));
             assertEquals(Restart.RECOVERED, restart(history), mistake.toString());
@@ -86,10 +86,10 @@ class DurableToMemoryTest {
             History history = run(
                     seed,
                     List.of(
-                            at(CHANGE_MILLIS, new Fault.Restack("a", MEMORY)),
+                            at(CHANGE_MILLIS, new Fault.ChangeStack("a", MEMORY)),
                             at(CHANGE_MILLIS, new Fault.DiskSlow("b", random.between(1, 20_000), 600)),
-                            at(CHANGE_MILLIS + random.between(5, 300), new Fault.Restack("b", DURABLE)),
-                            at(1_200, new Fault.Restack("c", DURABLE)),
+                            at(CHANGE_MILLIS + random.between(5, 300), new Fault.ChangeStack("b", DURABLE)),
+                            at(1_200, new Fault.ChangeStack("c", DURABLE)),
                             at(2_000, new Fault.KillAll(true, 100))));
             assertEquals(Restart.RECOVERED, restart(history), "seed " + seed);
         }
@@ -113,7 +113,7 @@ class DurableToMemoryTest {
     private static Restart killAllDuringTheChange(long seed) {
         SeededRandom random = new SeededRandom(seed);
         List<Schedule.Timed> faults = new ArrayList<>(List.of(
-                at(CHANGE_MILLIS, new Fault.Restack("a", MEMORY)),
+                at(CHANGE_MILLIS, new Fault.ChangeStack("a", MEMORY)),
                 at(
                         CHANGE_MILLIS + (random.between(0, 400) >> random.between(0, 6)),
                         new Fault.KillAll(random.chance(0.5), 300))));
@@ -138,7 +138,7 @@ class DurableToMemoryTest {
             SeededRandom random = new SeededRandom(seed);
             long crashMillis = CHANGE_MILLIS + random.between(0, 40);
             List<Schedule.Timed> faults = new ArrayList<>(List.of(
-                    at(CHANGE_MILLIS, new Fault.Restack("a", MEMORY)),
+                    at(CHANGE_MILLIS, new Fault.ChangeStack("a", MEMORY)),
                     at(CHANGE_MILLIS, new Fault.Cut("b", "c", 100)),
                     at(CHANGE_MILLIS, new Fault.Cut("c", "b", 100)),
                     at(crashMillis, new Fault.Kill("b", false, Fault.DiskFate.KEPT, 100)),
@@ -185,9 +185,9 @@ class DurableToMemoryTest {
         String operator = NODES.get((victim + 1) % NODES.size());
         long crashMillis = CHANGE_MILLIS + ((random.between(0, 400) - 100) >> random.between(0, 5));
         return new ArrayList<>(List.of(
-                at(CHANGE_MILLIS, new Fault.Restack(operator, MEMORY)),
+                at(CHANGE_MILLIS, new Fault.ChangeStack(operator, MEMORY)),
                 at(crashMillis, new Fault.Crash(NODES.get(victim), random.chance(0.7), random.between(1, 1_000))),
-                at(2_500, new Fault.Restack(operator, RING))));
+                at(2_500, new Fault.ChangeStack(operator, RING))));
     }
 
     private static boolean hasReached(History history, long epoch) {

@@ -88,7 +88,7 @@ class FixedVotersTest {
     void a_voter_that_has_missed_epochs_completes_a_majority(long seed) {
         new Scenario(seed, 3)
                 .kill("c")
-                .then(new Fault.Restack(
+                .then(new Fault.ChangeStack(
                         "a",
                         ProtocolStack.of("quorum").with("storage", "durable").with("window.bytes", "8192")))
                 .then(new Fault.KillAll(true, 50))
@@ -213,8 +213,8 @@ class FixedVotersTest {
                 .changes("c", "a b", "d e")
                 .then(new Fault.Leave("a"))
                 .then(new Fault.Leave("b"))
-                .then(new Fault.Restack("c", quorum.with("storage", "memory")))
-                .then(new Fault.Restack("c", quorum.with("storage", "durable")))
+                .then(new Fault.ChangeStack("c", quorum.with("storage", "memory")))
+                .then(new Fault.ChangeStack("c", quorum.with("storage", "durable")))
                 .serves("c")
                 .has("d", Group.Status::isHealthy)
                 .run();
@@ -225,7 +225,7 @@ class FixedVotersTest {
         ProtocolStack quorum = ProtocolStack.of("quorum");
         CompletableFuture<Object> change = new CompletableFuture<>();
         new Scenario(1, 1)
-                .then(new Fault.Restack("a", quorum.with("storage", "memory")))
+                .then(new Fault.ChangeStack("a", quorum.with("storage", "memory")))
                 .then(new Fault.DiskFull("a", 750), 10)
                 .expect(
                         "a",

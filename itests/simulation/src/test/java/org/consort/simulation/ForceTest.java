@@ -110,7 +110,7 @@ class ForceTest {
             SimResult result = run(
                     seed,
                     4,
-                    at(20, new Fault.Restack("b", seed % 4 == 0 ? RING : QUORUM)),
+                    at(20, new Fault.ChangeStack("b", seed % 4 == 0 ? RING : QUORUM)),
                     at(250, new Fault.Cut("a", seed % 2 == 0 ? "c" : "d", 100)),
                     at(300 + seed, new Fault.Crash("a", false, -1)),
                     at(300 + seed, new Fault.Crash("b", false, -1)),

@@ -61,7 +61,7 @@ final class ModelSchedules {
             case 2 -> new Fault.Split(Set.of(who), random.between(200, 1_500));
             case 3 -> new Fault.Join(RandomSchedules.name(MEMBERS + random.below(2)));
             case 4 ->
-                new Fault.Restack(
+                new Fault.ChangeStack(
                         who, new ProtocolStack(random.chance(0.5) ? RingFactory.TYPE : QuorumFactory.TYPE, Map.of()));
             case 5 -> new Fault.Replace(who, Fault.Part.MODEL, random.between(1, 150));
             default ->

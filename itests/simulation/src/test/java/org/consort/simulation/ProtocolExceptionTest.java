@@ -184,7 +184,7 @@ class ProtocolExceptionTest {
                     Map.of("storage.log.bytes", "4096", "storage.segment.bytes", "4096"),
                     Optional.of(left -> false));
             List<Schedule.Timed> faults = new ArrayList<>(List.of(commands));
-            faults.add(at(400, new Fault.Restack("b", FAULTY)));
+            faults.add(at(400, new Fault.ChangeStack("b", FAULTY)));
             Schedule schedule = Schedule.quiet(seed, 3)
                     .policy(View.Policy.MAJORITY)
                     .settings(seed % 2 == 0 ? SOUND.settings() : Map.of())

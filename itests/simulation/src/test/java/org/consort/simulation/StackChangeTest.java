@@ -30,7 +30,7 @@ class StackChangeTest {
 
     @Test
     void the_log_goes_on_in_a_new_epoch_at_every_member() {
-        Schedule schedule = Schedule.quiet(1, 3).faults(new Schedule.Timed(200, new Fault.Restack("b", OTHER)));
+        Schedule schedule = Schedule.quiet(1, 3).faults(new Schedule.Timed(200, new Fault.ChangeStack("b", OTHER)));
         SimResult result = RingRuns.whole(schedule);
         result.orThrow("");
         for (String name : new String[] {"a", "b", "c"}) {
@@ -49,7 +49,7 @@ class StackChangeTest {
             changes.add(new Schedule.Timed(100, new Fault.Slow("b", 1_000, 2_900)));
             for (int i = 0; i < 12; i++) {
                 ProtocolStack next = new ProtocolStack(i % 2 == 0 ? "quorum" : "ring", Map.of());
-                changes.add(new Schedule.Timed(150 + 100 * i, new Fault.Restack("b", next)));
+                changes.add(new Schedule.Timed(150 + 100 * i, new Fault.ChangeStack("b", next)));
             }
             SimResult result = ClusterSim.run(
                     new ClusterSim.Plan(List.of(new RingFactory(), new QuorumFactory()), List.of(), Map.of()),
@@ -84,9 +84,9 @@ class StackChangeTest {
                     .faults(
                             new Schedule.Timed(
                                     200,
-                                    new Fault.Restack(
+                                    new Fault.ChangeStack(
                                             "b", ProtocolStack.of("ring").over(target))),
-                            new Schedule.Timed(200 + delay, new Fault.Restack("b", OTHER)));
+                            new Schedule.Timed(200 + delay, new Fault.ChangeStack("b", OTHER)));
             List<Application.Process> nodes = new ArrayList<>();
             ClusterSim.runOnce(plan, schedule, Trace.none(), nodes::add).orThrow("delay " + delay);
 

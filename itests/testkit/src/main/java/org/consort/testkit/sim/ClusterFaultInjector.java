@@ -48,7 +48,7 @@ final class ClusterFaultInjector {
             sim.context().setClockBack(f.who(), f.millis());
         } else if (fault instanceof Fault.Join f) {
             sim.start(f.who());
-        } else if (fault instanceof Fault.Restack f) {
+        } else if (fault instanceof Fault.ChangeStack f) {
             with(f.who(), n -> n.changeStack(f.stack()));
         } else if (fault instanceof Fault.Force f) {
             with(f.who(), n -> n.force(f.stack(), f.how()));

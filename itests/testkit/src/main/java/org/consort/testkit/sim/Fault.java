@@ -72,7 +72,7 @@ public sealed interface Fault {
     record Join(String who) implements Fault {}
 
     /** A node proposes another stack to the group. Bare machines ignore it. */
-    record Restack(String who, ProtocolStack stack) implements Fault {}
+    record ChangeStack(String who, ProtocolStack stack) implements Fault {}
 
     /** An operator forces the group to continue with another stack and the members that this node can reach. Bare machines ignore it. */
     record Force(String who, ProtocolStack stack, org.consort.Force how) implements Fault {}
