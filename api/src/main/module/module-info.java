@@ -8,6 +8,7 @@ module org.consort.api {
     exports org.consort.database;
     exports org.consort.equilibrium;
     exports org.consort.feature;
+    exports org.consort.internal;
     exports org.consort.memory;
     exports org.consort.scheduler;
     exports org.consort.service;

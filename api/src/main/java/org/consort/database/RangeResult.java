@@ -1,7 +1,7 @@
 package org.consort.database;
 
 import java.util.List;
-import org.consort.spi.ComputedList;
+import org.consort.internal.ComputedList;
 
 /**
  * What a step of a transaction found in a range.

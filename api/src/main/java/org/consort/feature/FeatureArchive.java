@@ -7,7 +7,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.consort.spi.Digests;
+import org.consort.internal.Digests;
 
 /** A feature with the jars of its bundles, in memory. {@link FeatureReader} creates one from files. Immutable. */
 public final class FeatureArchive {

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.consort.internal.NameSuggestions;
 
 /**
  * The named settings of a module. Values are strings, and are checked for type and range when they are read. The error for an unknown name

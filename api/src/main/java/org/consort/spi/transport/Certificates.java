@@ -21,7 +21,7 @@ import javax.naming.ldap.Rdn;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
-import org.consort.spi.PrivateFile;
+import org.consort.internal.PrivateFile;
 import org.consort.spi.transport.LinkAuthenticator.Denied;
 
 /**

@@ -14,7 +14,7 @@ import org.consort.control.Decision;
 import org.consort.control.History;
 import org.consort.control.HistoryHead;
 import org.consort.control.HistoryRecord;
-import org.consort.spi.Digests;
+import org.consort.internal.Digests;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -13,8 +13,8 @@ import java.util.function.ToLongFunction;
 import org.consort.database.Key;
 import org.consort.database.Row;
 import org.consort.database.RowEvent;
-import org.consort.spi.ComputedList;
-import org.consort.spi.model.IntervalTree;
+import org.consort.internal.ComputedList;
+import org.consort.internal.IntervalTree;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -12,10 +12,10 @@ import org.consort.database.Key;
 import org.consort.database.LockHandle;
 import org.consort.database.RangeResult;
 import org.consort.database.Row;
+import org.consort.internal.ComputedList;
 import org.consort.models.Responses;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
-import org.consort.spi.ComputedList;
 import org.jspecify.annotations.Nullable;
 
 /** The responses of this model, and the outcomes that users get for them; see {@link Responses}. */

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.consort.Registration;
 import org.consort.database.KeyRange;
-import org.consort.spi.model.IntervalTree;
+import org.consort.internal.IntervalTree;
 
 /**
  * Scopes by their keys. Scopes with the same keys form one queue, the oldest request first, so a search can skip thousands of them. Group's thread.

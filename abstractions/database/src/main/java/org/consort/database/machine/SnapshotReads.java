@@ -17,8 +17,8 @@ import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.Row;
+import org.consort.internal.ComputedList;
 import org.consort.models.DeclinedException;
-import org.consort.spi.ComputedList;
 import org.jspecify.annotations.Nullable;
 
 /** Reads versions of rows, on any thread, concurrently with the thread that writes. */

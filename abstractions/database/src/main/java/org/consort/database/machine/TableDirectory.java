@@ -7,8 +7,8 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 import org.consort.database.DatabaseError;
+import org.consort.internal.NameSuggestions;
 import org.consort.models.DeclinedException;
-import org.consort.spi.NameSuggestions;
 import org.jspecify.annotations.Nullable;
 
 /** The tables. Entries look up their table by the bytes of its name, without converting them to a string; other threads use the string. */

@@ -7,7 +7,7 @@ import org.consort.database.RowEvent;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
 import org.consort.database.machine.HistoryReader.Place;
-import org.consort.spi.model.IntervalTree;
+import org.consort.internal.IntervalTree;
 import org.consort.spi.model.WatchCursor;
 
 /** One registration. Callback thread, except for {@link #close}. */

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.consort.spi.ComputedList;
+import org.consort.internal.ComputedList;
 import org.jspecify.annotations.Nullable;
 
 /** Names with numbers, in the order of the names. Immutable. Members keep large values for long, and this takes half of the memory of a tree. */

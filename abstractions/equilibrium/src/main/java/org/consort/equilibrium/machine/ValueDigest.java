@@ -1,9 +1,9 @@
 package org.consort.equilibrium.machine;
 
 import java.nio.ByteBuffer;
+import org.consort.internal.Digests;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
-import org.consort.spi.Digests;
 
 /** The SHA-256 digest of a held value. Two members with the same digest hold the same value. */
 record ValueDigest(long first, long second, long third, long fourth) {

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.consort.internal.NameSuggestions;
 import org.consort.memory.MemoryError;
 import org.consort.models.DeclinedException;
-import org.consort.spi.NameSuggestions;
 import org.jspecify.annotations.Nullable;
 
 /** The regions: by id for entries, on the group's thread; by name for any thread. */

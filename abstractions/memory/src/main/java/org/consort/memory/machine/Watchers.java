@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consort.Registration;
+import org.consort.internal.IntervalTree;
 import org.consort.memory.RegionListener;
 import org.consort.memory.RegionWatch;
-import org.consort.spi.model.IntervalTree;
 
 /** The registered watches. */
 final class Watchers {

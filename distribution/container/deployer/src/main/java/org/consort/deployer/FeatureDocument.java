@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import org.apache.felix.cm.json.io.Configurations;
 import org.consort.feature.BundleArtifact;
 import org.consort.feature.FeatureDefinition;
-import org.consort.spi.NameSuggestions;
+import org.consort.internal.NameSuggestions;
 import org.eclipse.parsson.JsonProviderImpl;
 import org.jspecify.annotations.Nullable;
 

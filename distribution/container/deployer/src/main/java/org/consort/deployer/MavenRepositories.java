@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.consort.feature.BundleArtifact;
+import org.consort.internal.Digests;
 import org.consort.spi.Blocking;
-import org.consort.spi.Digests;
 import org.jspecify.annotations.Nullable;
 
 /** Finds jars in repositories that have Maven's layout. Downloads are verified, and are not cached. Not thread-safe. */

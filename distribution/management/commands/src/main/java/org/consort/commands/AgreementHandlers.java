@@ -16,7 +16,7 @@ import org.consort.equilibrium.CustomKind;
 import org.consort.equilibrium.Equilibrium;
 import org.consort.equilibrium.MaxMap;
 import org.consort.equilibrium.Midpoint;
-import org.consort.spi.NameSuggestions;
+import org.consort.internal.NameSuggestions;
 
 /** Equilibrium agreement: what members agree on without a log entry for each proposal. This node proposes on behalf of all its clients. */
 final class AgreementHandlers {

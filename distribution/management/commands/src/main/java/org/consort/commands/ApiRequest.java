@@ -17,7 +17,7 @@ import org.consort.StackChangeResult;
 import org.consort.VersionLevel;
 import org.consort.VoterId;
 import org.consort.feature.FeatureReader;
-import org.consort.spi.Role;
+import org.consort.internal.Role;
 import org.jspecify.annotations.Nullable;
 
 /** A request, as the handlers of routes see it. Its body has arrived, unless the route is an upload. Used by one thread at a time. */

@@ -21,7 +21,7 @@ import org.consort.database.Row;
 import org.consort.database.TableInfo;
 import org.consort.database.Transaction;
 import org.consort.database.TransactionStep;
-import org.consort.spi.Role;
+import org.consort.internal.Role;
 
 /**
  * The database as one client may use it. Each method checks every table and lock that its request names, and throws a {@link Problem} if the client

@@ -18,7 +18,7 @@ import org.apache.commons.cli.Option;
 import org.apache.commons.cli.Options;
 import org.apache.commons.cli.ParseException;
 import org.apache.commons.cli.UnrecognizedOptionException;
-import org.consort.spi.NameSuggestions;
+import org.consort.internal.NameSuggestions;
 
 /**
  * A parsed command line. After {@code --} there are no options. Invalid input causes an {@link IllegalArgumentException} with a message for the

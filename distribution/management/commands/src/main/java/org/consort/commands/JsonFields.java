@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.consort.spi.NameSuggestions;
+import org.consort.internal.NameSuggestions;
 
 /** Reads the fields of a JSON object with their types. If one is invalid, throws a {@link Problem} that names the field. */
 final class JsonFields {

@@ -12,7 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.consort.spi.Role;
+import org.consort.internal.Role;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.consort.spi.NameSuggestions;
+import org.consort.internal.NameSuggestions;
 import org.jspecify.annotations.Nullable;
 
 /** The query parameters of a request. Values are bytes, because keys of rows are. */

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.consort.spi.NameSuggestions;
-import org.consort.spi.Role;
+import org.consort.internal.NameSuggestions;
+import org.consort.internal.Role;
 
 /** All operations of the HTTP API. To add another model, add its handlers here, and its operations to {@code docs/openapi.yaml}. */
 public final class Routes {

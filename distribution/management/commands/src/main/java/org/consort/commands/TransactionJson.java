@@ -7,7 +7,7 @@ import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.LockHandle;
 import org.consort.database.Transaction;
-import org.consort.spi.NameSuggestions;
+import org.consort.internal.NameSuggestions;
 
 /** Parses a transaction in JSON. */
 final class TransactionJson {

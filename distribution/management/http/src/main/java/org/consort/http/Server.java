@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 import org.apache.felix.http.jetty.ConnectorFactory;
 import org.consort.Group;
 import org.consort.commands.NodeServices;
-import org.consort.spi.TokenFile;
+import org.consort.internal.TokenFile;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.ConfigurationAdmin;

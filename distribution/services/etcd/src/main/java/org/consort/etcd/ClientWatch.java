@@ -17,7 +17,7 @@ import org.consort.database.WatchListener;
 import org.consort.etcd.proto.Event;
 import org.consort.etcd.proto.WatchCreateRequest;
 import org.consort.etcd.proto.WatchResponse;
-import org.consort.spi.ComputedList;
+import org.consort.internal.ComputedList;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -11,7 +11,7 @@ import org.consort.database.Row;
 import org.consort.etcd.proto.RangeRequest;
 import org.consort.etcd.proto.RangeResponse;
 import org.consort.etcd.proto.ResponseHeader;
-import org.consort.spi.ComputedList;
+import org.consort.internal.ComputedList;
 
 /** A range request: which rows to fetch, and how to filter, sort and cut them. */
 final class RangeQuery {

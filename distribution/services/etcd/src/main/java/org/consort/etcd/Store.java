@@ -31,7 +31,7 @@ import org.consort.database.Row;
 import org.consort.database.Transaction;
 import org.consort.etcd.proto.EmptyResponse;
 import org.consort.etcd.proto.ResponseHeader;
-import org.consort.spi.TokenFile;
+import org.consort.internal.TokenFile;
 import org.slf4j.LoggerFactory;
 
 /**

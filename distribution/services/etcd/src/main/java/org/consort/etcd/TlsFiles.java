@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.consort.spi.PrivateFile;
+import org.consort.internal.PrivateFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -28,7 +28,7 @@ import org.consort.etcd.proto.ResponseHeader;
 import org.consort.etcd.proto.ResponseOp;
 import org.consort.etcd.proto.TxnRequest;
 import org.consort.etcd.proto.TxnResponse;
-import org.consort.spi.ComputedList;
+import org.consort.internal.ComputedList;
 
 /** Checks the operations of a request, and translates them into steps of the database. Each method returns the reverse translation. */
 final class TxnPlan {

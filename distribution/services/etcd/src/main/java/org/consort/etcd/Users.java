@@ -24,7 +24,7 @@ import org.consort.database.KeyRange;
 import org.consort.database.Row;
 import org.consort.etcd.proto.Permission;
 import org.consort.etcd.proto.StoredAuth;
-import org.consort.spi.TokenFile;
+import org.consort.internal.TokenFile;
 
 /** The users and roles at one revision. Thread-safe. */
 final class Users {

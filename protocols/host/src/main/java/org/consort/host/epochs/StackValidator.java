@@ -12,7 +12,7 @@ import org.consort.host.modules.GroupModules;
 import org.consort.host.modules.ProtocolStandIn;
 import org.consort.host.modules.ResolvedStack;
 import org.consort.host.network.NetworkPath;
-import org.consort.spi.NameSuggestions;
+import org.consort.internal.NameSuggestions;
 import org.consort.spi.Settings;
 
 /** Checks whether a group could run on a stack at this node, with the protocols that are installed here. */

@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Optional;
 import org.consort.Receipt;
+import org.consort.internal.Digests;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
-import org.consort.spi.Digests;
 import org.consort.spi.MalformedException;
 
 /**

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import org.consort.spi.PrivateFile;
+import org.consort.internal.PrivateFile;
 
 /** The secrets that only the members of a group know, by name, from a file of lines {@code NAME = SECRET}. Never printed. */
 final class SecretFile {

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.consort.ProtocolStack;
-import org.consort.spi.NameSuggestions;
+import org.consort.internal.NameSuggestions;
 
 /**
  * The protection of a group's links, and its key.

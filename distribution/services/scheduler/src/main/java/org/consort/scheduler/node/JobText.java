@@ -16,13 +16,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.consort.MemberId;
 import org.consort.database.Row;
+import org.consort.internal.Digests;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.Job.Attempt;
 import org.consort.scheduler.JobLimits;
 import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.JobTarget;
 import org.consort.spi.ByteWriter;
-import org.consort.spi.Digests;
 import org.consort.spi.Settings;
 
 /**

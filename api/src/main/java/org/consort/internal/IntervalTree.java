@@ -1,4 +1,4 @@
-package org.consort.spi.model;
+package org.consort.internal;
 
 import java.util.ArrayList;
 import java.util.Comparator;
