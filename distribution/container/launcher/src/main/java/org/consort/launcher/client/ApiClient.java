@@ -95,19 +95,19 @@ public final class ApiClient implements Endpoint {
         Duration timeout = request.isStreamed()
                 ? Duration.ofMinutes(10)
                 : request.timeout().orElse(Duration.ofMinutes(1));
-        Optional<byte[]> body = request.body();
+        byte[] body = request.body().orElse(new byte[0]);
         connection.setRequestMethod(request.method());
         connection.setConnectTimeout(CONNECT_MILLIS);
         connection.setReadTimeout((int) Math.min(Integer.MAX_VALUE, timeout.toMillis() + 1));
         connection.setInstanceFollowRedirects(false);
         token.ifPresent(shown -> connection.setRequestProperty("Authorization", "Bearer " + shown));
-        if (body.isPresent()) {
+        if (!request.method().equals("GET")) {
             connection.setDoOutput(true);
             connection.setRequestProperty("Content-Type", "application/octet-stream");
-            // If the length is set, the JDK does not send the body a second time.
-            connection.setFixedLengthStreamingMode(body.get().length);
+            // Unless a length is set, even 0, the JDK repeats a request that gets no response.
+            connection.setFixedLengthStreamingMode(body.length);
             try (OutputStream out = connection.getOutputStream()) {
-                out.write(body.get());
+                out.write(body);
             }
         }
         int status = connection.getResponseCode();

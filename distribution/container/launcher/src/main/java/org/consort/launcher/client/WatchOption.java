@@ -35,10 +35,10 @@ public final class WatchOption {
 
     /**
      * Whether a line for the shell ends with the option. A line that may contain several commands is never repeated, nor is one where the option may
-     * be part of a text.
+     * be part of a text or a comment.
      */
     public static boolean isWanted(String line) {
-        return line.strip().matches("[^;|&(){}\\n]* " + OPTION) && !line.contains(" -- ");
+        return line.strip().matches("[^;|&(){}#\\n]* " + OPTION) && !line.contains(" -- ") && !line.contains(" //");
     }
 
     /**

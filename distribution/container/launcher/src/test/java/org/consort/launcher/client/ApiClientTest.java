@@ -1,11 +1,16 @@
 package org.consort.launcher.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.consort.commands.Endpoint;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +21,26 @@ class ApiClientTest {
 
     private Optional<String> tokenOf(String lines) throws IOException {
         return ApiClient.token(Files.writeString(folder.resolve("tokens"), lines));
+    }
+
+    @Test
+    void a_delete_without_a_response_is_not_sent_again() throws IOException {
+        AtomicInteger received = new AtomicInteger();
+        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server.createContext("/", exchange -> {
+            received.incrementAndGet();
+            throw new IOException("closes the connection");
+        });
+        server.start();
+        try {
+            ApiClient client = new ApiClient("127.0.0.1:" + server.getAddress().getPort());
+            assertThrows(
+                    IOException.class,
+                    () -> client.send(new Endpoint.Request("DELETE", "/", Optional.empty()), line -> {}));
+            assertEquals(1, received.get());
+        } finally {
+            server.stop(0);
+        }
     }
 
     @Test

@@ -15,7 +15,13 @@ class WatchOptionTest {
     void only_a_plain_command_is_repeated() {
         assertTrue(WatchOption.isWanted("group members 'a b' --watch "));
         for (String once : new String[] {
-            "group members", "submit 'x --watch'", "submit -- --watch", "submit x; group list --watch", "--watched"
+            "group members",
+            "submit 'x --watch'",
+            "submit -- --watch",
+            "submit x; group list --watch",
+            "--watched",
+            "submit x # --watch",
+            "submit x // --watch"
         }) {
             assertFalse(WatchOption.isWanted(once), once);
         }
