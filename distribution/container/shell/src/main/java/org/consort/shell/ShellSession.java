@@ -21,6 +21,7 @@ import org.apache.felix.gogo.runtime.CommandNotFoundException;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Converter;
+import org.consort.commands.CommandCatalogue;
 import org.consort.commands.CommandException;
 import org.consort.commands.Endpoint;
 import org.consort.commands.LocalEndpoint;
@@ -31,6 +32,10 @@ final class ShellSession implements Runnable {
 
     /** For a single command, no questions are asked. */
     private static final User NOBODY = question -> Optional.empty();
+
+    /** A confirmed line runs again, so it must not contain or call a second command. */
+    private static final String SINGLE_COMMAND =
+            "\\s*(consort:)?(" + String.join("|", CommandCatalogue.verbs()) + ") +\\w[^;|&(){}]*";
 
     private final SocketChannel channel;
     private final CommandProcessor processor;
@@ -147,6 +152,7 @@ final class ShellSession implements Runnable {
         } catch (CommandException e) {
             int code = e.report(errors);
             return !e.confirmation().isEmpty()
+                            && line.matches(SINGLE_COMMAND)
                             && user.readLine("continue? yes/no> ").equals(Optional.of("yes"))
                     ? execute(session, line + " " + e.confirmation(), errors, NOBODY)
                     : code;

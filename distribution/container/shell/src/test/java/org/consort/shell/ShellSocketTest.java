@@ -1,17 +1,27 @@
 package org.consort.shell;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.DataOutputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.lang.reflect.Proxy;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
+import org.consort.commands.CommandRunner;
 import org.consort.commands.NodeServices;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +36,8 @@ class ShellSocketTest {
     private final Set<String> commands = ConcurrentHashMap.newKeySet();
     private final CountDownLatch looks = new CountDownLatch(3);
 
+    private final List<String> executed = new ArrayList<>();
+
     private <T> T fake(Class<T> type) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, given) -> {
             if (method.getName().equals("createSession")) {
@@ -33,9 +45,32 @@ class ShellSocketTest {
             } else if (method.getName().equals("get")) {
                 looks.countDown();
                 return commands;
+            } else if (method.getName().equals("getConsole")) {
+                return new PrintStream(OutputStream.nullOutputStream());
+            } else if (method.getName().equals("execute")) {
+                executed.add(given[0].toString());
+                // Fails for lack of a confirmation.
+                new CommandRunner(List.of("db", "drop", "t"), "").run((request, lines) -> 0, home, System.out);
             }
             return null;
         }));
+    }
+
+    @Test
+    void a_confirmation_repeats_no_other_command() throws Exception {
+        try (ServerSocketChannel server = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0));
+                SocketChannel client = SocketChannel.open(server.getLocalAddress())) {
+            DataOutputStream out = new DataOutputStream(new ChannelOutput(client));
+            for (String field : List.of("lines", "", "")) {
+                out.writeUTF(field);
+            }
+            out.writeBytes("db drop t\nyes\nsubmit x; db drop t\nyes\nsource script\nyes\n");
+            client.shutdownOutput();
+            new ShellSession(server.accept(), fake(CommandProcessor.class), new NodeServices()).run();
+        }
+        assertEquals(
+                List.of("db drop t --force"),
+                executed.stream().filter(line -> line.endsWith("--force")).toList());
     }
 
     @Test
