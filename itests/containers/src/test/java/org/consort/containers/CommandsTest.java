@@ -1,6 +1,7 @@
 package org.consort.containers;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -122,6 +123,9 @@ class CommandsTest {
                             "shell " + local,
                             local,
                             "%s --at 127.0.0.1:" + port + " --token " + home.folder() + "/data/http-tokens"));
+            assertTrue(
+                    home.log().contains("client=local DELETE /v1/groups/test/tables/t0 status=200"),
+                    "a drop is audited");
         } finally {
             home.run("stop", "--force");
         }

@@ -44,6 +44,10 @@ public final class CommandRunner {
                     command.usage() + " " + CommandCatalogue.OPTIONS + moreOptions,
                     words.subList(hasSubcommand ? 2 : 1, words.size()));
             values = command.bind(line);
+            if (line.has("--group") && values.containsKey("GROUP")) {
+                throw new IllegalArgumentException("the group is given twice, as '" + values.get("GROUP")
+                        + "' and with --group; put quotes around an argument that contains spaces");
+            }
             if (line.has("--watch") && !command.method().equals("GET")) {
                 throw new IllegalArgumentException("--watch works only with read-only commands");
             }
@@ -101,8 +105,7 @@ public final class CommandRunner {
                 ? Optional.of(Duration.ofMillis(millis * 4 / 3).plusSeconds(10))
                 : line.duration("--wait");
         Optional<FeatureZip> feature = Optional.empty();
-        // Otherwise some servers wait for a body.
-        Optional<byte[]> body = command.method().startsWith("P") ? Optional.of(new byte[0]) : Optional.empty();
+        Optional<byte[]> body = Optional.empty();
         if (values.get("FILE") instanceof String file) {
             feature = Optional.of(new FeatureZip(directory, file, line.values("--repository"), progress));
             body = node.isInContainer() ? body : Optional.of(feature.get().bytes());

@@ -62,13 +62,22 @@ public record LocalEndpoint(NodeServices node, BooleanSupplier isDisconnected) i
             }
             byte[] body = new byte[length];
             new DataInputStream(caller.input).readFully(body);
-            if (!route.method().equals("GET") && route.role() == Role.OPERATE) {
-                AUDIT.info("{}", caller);
+            ApiResponse response =
+                    execute(route, new ApiRequest(caller, found, target.length > 1 ? target[1] : "", body, node));
+            if (!route.method().equals("GET") && (route.role() == Role.OPERATE || route.isLocalOnly())) {
+                AUDIT.info("{} status={}", caller, response.status());
             } else if (!route.method().equals("GET")) {
-                AUDIT.debug("{}", caller);
+                AUDIT.debug("{} status={}", caller, response.status());
             }
-            ApiResponse response = route.handler()
-                    .response(new ApiRequest(caller, found, target.length > 1 ? target[1] : "", body, node));
+            return response;
+        } catch (RuntimeException e) {
+            return Problem.of(e).response();
+        }
+    }
+
+    private ApiResponse execute(Route route, ApiRequest request) {
+        try {
+            ApiResponse response = route.handler().response(request);
             return response.content() instanceof PendingBody pending ? await(pending) : response;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

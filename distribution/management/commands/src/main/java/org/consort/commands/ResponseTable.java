@@ -15,7 +15,6 @@ final class ResponseTable {
 
     private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
     private static final String NOTHING = "-";
-    private static final String TAB = " ".repeat(4);
 
     private final boolean whole;
     private final String rows;
@@ -49,7 +48,7 @@ final class ResponseTable {
         if (whole) {
             Stream.of(columns.get(0).split("\\|"))
                     .flatMap(place -> at(response, place).toString().lines())
-                    .forEach(line -> out.println(text(line.replace("\t", TAB))));
+                    .forEach(line -> out.println(line.replaceAll("[\\p{Cc}&&[^\t]]", ".")));
             return;
         }
         Object content = rows.isEmpty() ? List.of(response) : at(response, rows);

@@ -91,7 +91,8 @@ class CommandTest {
     @CsvSource(delimiter = '|', textBlock = """
         submit | TEXT is missing
         submit main hello world | put quotes around
-        stack set a=1 | PROTOCOL is missing
+        submit hello world --group main | is given twice
+            stack set a=1 | PROTOCOL is missing
         stack set main ring extra | expected KEY=VALUE, not 'extra'
         stack set quorum --watch | only with read-only commands
         feature show target/shop.json | is not the name of a feature
@@ -122,7 +123,7 @@ class CommandTest {
                         new PrintStream(out, true, StandardCharsets.UTF_8));
 
         assertEquals(
-                List.of("one", "    two.[2J"),
+                List.of("one", "\ttwo.[2J"),
                 out.toString(StandardCharsets.UTF_8).lines().toList());
     }
 
