@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- No feature has a configuration: with a default one, every new node would found a group of its own. -->
+<!-- No feature configures a group: with a default one, every new node would found a group of its own. -->
 <features name="consort-${project.version}" xmlns="http://karaf.apache.org/xmlns/features/v1.6.0">
   <feature name="consort" version="${project.version}" description="The host, both protocols, TCP, all models and the objects">
     <feature>scr</feature>
@@ -38,6 +38,12 @@
 
   <feature name="consort-commands" version="${project.version}" description="The shell commands">
     <feature version="${project.version}">consort</feature>
+    <!-- Without a rule, Karaf lets every user run a command. -->
+    <config name="org.apache.karaf.command.acl.consort">
+      * = admin
+      help = admin, viewer
+      status = admin, viewer
+    </config>
     <bundle>mvn:org.consort/consort-commands/${project.version}</bundle>
     <bundle>mvn:org.consort/consort-shell/${project.version}</bundle>
   </feature>
