@@ -8,8 +8,10 @@ import java.net.http.HttpClient;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
 import org.consort.processes.Await;
 import org.consort.processes.Program.Result;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +30,23 @@ class ProcessesTest extends ContainerFixture {
         // An editor may leave a space after the name.
         home.configure("org.consort.group-" + TestHome.GROUP, "name = " + TestHome.GROUP + " ");
         home.run("status").expect(1).prints("not running");
-        home.run("start").expect(0).prints("ACTIVE");
+        // The launcher itself uses another collector.
+        ConsortScript.run(
+                        Map.of("CONSORT_OPTS", "", "JAVA_TOOL_OPTIONS", "-XX:+UseG1GC"),
+                        "start",
+                        "--home",
+                        home.folder().toString())
+                .expect(0)
+                .prints("ACTIVE");
+        assertTrue(Files.readString(home.folder().resolve("log/console.log")).contains("-XX:+UseG1GC"));
+        // A simultaneous start finds no PID file yet.
+        Path pid = home.folder().resolve("run/consort.pid");
+        Path hidden = Files.move(pid, pid.resolveSibling("hidden"));
+        try {
+            home.run("run").expect(1).prints("already running");
+        } finally {
+            Files.move(hidden, pid, StandardCopyOption.REPLACE_EXISTING);
+        }
         home.run("status").expect(0).prints(TestHome.GROUP);
         assertTrue(home.status().contains("\"healthy\":true"), home.status());
         home.run("start").expect(0).prints("already running");

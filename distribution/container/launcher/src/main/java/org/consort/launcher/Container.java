@@ -3,8 +3,10 @@ package org.consort.launcher;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.Hashtable;
 import java.util.Map;
@@ -33,7 +35,16 @@ public final class Container {
     /** The system properties {@code consort.base} and {@code consort.home} name the distribution and the home. */
     public static void main(String[] arguments) throws BundleException, InterruptedException {
         try {
-            System.exit(new Container(ContainerHome.fromSystemProperties()).run());
+            ContainerHome home = ContainerHome.fromSystemProperties();
+            home.createFolders();
+            // Felix tries to lock its cache, but continues if another process has the lock.
+            try (FileChannel lock = FileChannel.open(
+                    home.folder().resolve("run/container.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+                if (lock.tryLock() == null) {
+                    throw new IOException("a container is already running in " + home.folder());
+                }
+                System.exit(new Container(home).run());
+            }
         } catch (IOException | IllegalStateException | IllegalArgumentException e) {
             System.err.println("consort: " + e.getMessage());
             System.exit(1);
@@ -43,7 +54,6 @@ public final class Container {
     /** Runs until the framework stops, by a signal or a command of the shell. */
     int run() throws IOException, BundleException, InterruptedException {
         long began = System.nanoTime();
-        home.createFolders();
         Map<String, String> settings = home.frameworkSettings();
         settings.forEach((name, value) -> System.getProperties().putIfAbsent(name, value));
         Framework framework = ServiceLoader.load(FrameworkFactory.class)
@@ -78,7 +88,7 @@ public final class Container {
                     + (e.getCause() == null ? "" : ": " + e.getCause().getMessage());
             throw new IllegalStateException(
                     "cannot open the bundle cache in " + home.folder().resolve("cache") + ": " + why
-                            + ". If another container is running in this home, stop it or choose another home with --home",
+                            + ". Make it writable, or delete it",
                     e);
         }
     }

@@ -4,10 +4,12 @@ import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -52,14 +54,8 @@ record Lifecycle(Path base, Path home) {
 
     int start(Duration wait) throws IOException {
         HomeFolders.prepare(base, home);
-        Optional<ProcessHandle> running = ContainerProcess.in(home);
-        if (running.isPresent()) {
-            System.out.println("already running (pid " + running.get().pid() + ") in " + home);
-            return awaitStart(running.get().pid(), wait, System.out);
-        }
         long logged = log().length();
-        long pid = ContainerProcess.start(base, home, List.of());
-        System.out.println("starting in " + home + " (pid " + pid + ")");
+        long pid = startUnlessRunning();
         int code = CommandException.FAILED;
         try {
             code = awaitStart(pid, wait, System.out);
@@ -86,6 +82,22 @@ record Lifecycle(Path base, Path home) {
                         "Felix Web Console at $1 (any user name; the password is in $2)")
                 .forEach(System.out::println);
         return code;
+    }
+
+    /** Returns the process ID. Of two simultaneous commands, the second finds the container of the first. */
+    private long startUnlessRunning() throws IOException {
+        try (FileChannel lock =
+                FileChannel.open(home.resolve("run/start.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            lock.lock();
+            Optional<ProcessHandle> running = ContainerProcess.in(home);
+            if (running.isPresent()) {
+                System.out.println("already running (pid " + running.get().pid() + ") in " + home);
+                return running.get().pid();
+            }
+            long pid = ContainerProcess.start(base, home, List.of());
+            System.out.println("starting in " + home + " (pid " + pid + ")");
+            return pid;
+        }
     }
 
     /** Waits until the container is in all its groups, or can report why it is not. */

@@ -79,6 +79,11 @@ public final class ContainerProcess {
         ProcessBuilder shell =
                 new ProcessBuilder(command).directory(home.toFile()).redirectError(ProcessBuilder.Redirect.INHERIT);
         shell.environment().put("CONSORT_HOME", home.toString());
+        // bin/consort has hidden these from the launcher.
+        for (String name : List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")) {
+            Optional.ofNullable(shell.environment().remove("CONSORT_" + name))
+                    .ifPresent(value -> shell.environment().put(name, value));
+        }
         try (BufferedReader output = shell.start().inputReader()) {
             return Long.parseLong(output.readLine());
         }
