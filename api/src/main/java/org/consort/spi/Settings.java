@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.consort.internal.NameSuggestions;
 
 /**
@@ -157,5 +158,13 @@ public final class Settings {
         return known.stream()
                 .min(Comparator.comparingInt(candidate -> NameSuggestions.distance(name, candidate)))
                 .orElse("none");
+    }
+
+    /** The items of a comma-separated list, without the spaces around them. Empty items are skipped. */
+    public static List<String> items(String list) {
+        return Stream.of(list.split(","))
+                .map(String::trim)
+                .filter(item -> !item.isEmpty())
+                .toList();
     }
 }

@@ -2,6 +2,7 @@ package org.consort.objects;
 
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.consort.internal.Daemons;
 import org.consort.spi.ThreadRole;
 
 /** The threads of this package. They are daemons, and end when they are idle. */
@@ -19,9 +20,7 @@ final class Threads {
     private Threads() {}
 
     static Thread daemon(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
+        return Daemons.create(task, name);
     }
 
     static void schedule(long delayNanos, Runnable task) {

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.StringWriter;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -15,12 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.tools.JavaCompiler;
-import javax.tools.JavaFileObject;
-import javax.tools.SimpleJavaFileObject;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -32,22 +25,11 @@ class DocumentsTest {
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
     private static final Pattern PAGE = Pattern.compile("docs/[\\w/-]+\\.md");
     private static final Pattern ADR = Pattern.compile("ADR (\\d+)");
-    private static final Pattern EXAMPLE = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL);
+
     private static final Pattern QUOTED =
             Pattern.compile("<!-- (\\S+) -->\\n```(?:java|xml)\\n(.*?)```", Pattern.DOTALL);
     /** The last column of a table, if it contains only types. */
     private static final Pattern CHECKERS = Pattern.compile("\\| ((?:`[A-Z]\\w+`(?:, )?)+) \\|\\n");
-
-    private static final String AROUND = """
-            import static java.nio.charset.StandardCharsets.UTF_8;
-            import java.io.IOException;
-            import org.consort.*;
-            class Example {
-                public static void main(String[] args) throws IOException {
-                    %s
-                }
-            }
-            """;
 
     @Test
     void every_link_between_documents_leads_to_a_file_and_its_heading() {
@@ -107,20 +89,6 @@ class DocumentsTest {
         assertTrue(words <= README_WORDS, "README.md has " + words + " words outside its examples");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = "docs/guide/from-jgroups.md")
-    void examples_compile(String page, @TempDir Path out) throws IOException {
-        Matcher example = EXAMPLE.matcher(Repository.text(Repository.root().resolve(page)));
-        int found = 0;
-        while (example.find()) {
-            found++;
-            StringWriter errors = new StringWriter();
-            assertTrue(compiles(AROUND.formatted(example.group(1)), out, errors), errors::toString);
-        }
-
-        assertTrue(found > 0, page + " has no example");
-    }
-
     @Test
     void every_checker_that_guarantees_name_is_there() {
         Path checkers = Repository.root().resolve("itests/testkit/src/main/java/org/consort/testkit/check");
@@ -148,6 +116,7 @@ class DocumentsTest {
                 "docs/guide/objects.md",
                 "docs/guide/testing-applications.md",
                 "docs/guide/messages.md",
+                "docs/guide/from-jgroups.md",
                 "docs/guide/control.md",
                 "docs/guide/database.md",
                 "docs/guide/equilibrium.md",
@@ -177,21 +146,6 @@ class DocumentsTest {
     /** Without indentation and line breaks, which documents may drop. */
     private static String flat(String text) {
         return text.strip().replaceAll("\\s+", " ");
-    }
-
-    private static boolean compiles(String text, Path out, StringWriter errors) throws IOException {
-        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        JavaFileObject source =
-                new SimpleJavaFileObject(URI.create("string:///Example.java"), JavaFileObject.Kind.SOURCE) {
-                    @Override
-                    public CharSequence getCharContent(boolean ignoreEncodingErrors) {
-                        return text;
-                    }
-                };
-        String api = Repository.root().resolve("api/target/classes").toString();
-        List<String> options = List.of("-proc:none", "-cp", api, "-d", out.toString());
-        return compiler.getTask(errors, null, null, options, null, List.of(source))
-                .call();
     }
 
     private static String prose(Path document) {

@@ -38,10 +38,6 @@ record SourceFile(String name, String text, CompilationUnitTree unit, DocTrees d
             return tree.getKind() == Tree.Kind.RECORD;
         }
 
-        boolean isInterface() {
-            return tree.getKind() == Tree.Kind.INTERFACE || tree.getKind() == Tree.Kind.ANNOTATION_TYPE;
-        }
-
         String name() {
             return file.name + ": " + tree.getSimpleName();
         }

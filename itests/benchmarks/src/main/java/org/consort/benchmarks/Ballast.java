@@ -7,6 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.consort.internal.Daemons;
 import org.consort.processes.Await;
 
 /**
@@ -40,9 +41,7 @@ final class Ballast {
 
     void free(long startNanos, long durationNanos) {
         if (mebibytes > 0) {
-            Thread thread = new Thread(() -> shrink(startNanos, durationNanos), "ballast");
-            thread.setDaemon(true);
-            thread.start();
+            Daemons.start(() -> shrink(startNanos, durationNanos), "ballast");
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.consort.benchmarks.ReplicatedMap.Request;
 import org.consort.benchmarks.ReplicatedMap.Row;
+import org.consort.internal.Daemons;
 import org.consort.processes.Await;
 import org.jspecify.annotations.Nullable;
 
@@ -55,9 +56,7 @@ final class MapClient {
 
     /** Starts at this time. */
     void start(long startNanos) {
-        Thread thread = new Thread(() -> run(startNanos), "client-" + firstKey / versions.length);
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.start(() -> run(startNanos), "client-" + firstKey / versions.length);
     }
 
     /** Asks the client to stop, without waiting. */

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.consort.internal.Daemons;
 import org.consort.processes.Await;
 
 /**
@@ -32,11 +33,7 @@ final class RetryingClient {
     private final int members;
     private final int self;
     private final int size;
-    private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "client");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService threads = Executors.newCachedThreadPool(task -> Daemons.create(task, "client"));
     private final AtomicInteger attempts = new AtomicInteger();
     private final AtomicLong longestNanos = new AtomicLong();
     private final Queue<Integer> acknowledged = new ConcurrentLinkedQueue<>();

@@ -2,6 +2,7 @@ package org.consort.benchmarks;
 
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.consort.internal.Daemons;
 import org.consort.processes.Await;
 
 /** Sends one member's messages: as fast as its window lets it, or at a fixed rate. */
@@ -29,9 +30,7 @@ final class Sender {
      * time. The JIT compiler has done most of its work by then; otherwise, the backlog that it causes would persist.
      */
     void start(long startNanos, long pacedFromNanos, double perSecond) {
-        Thread thread = new Thread(() -> run(startNanos, pacedFromNanos, perSecond), "sender");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.start(() -> run(startNanos, pacedFromNanos, perSecond), "sender");
     }
 
     /** Asks the sender to stop, without waiting. */

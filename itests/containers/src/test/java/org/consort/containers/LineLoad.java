@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consort.demo.DriverConnection;
+import org.consort.internal.Daemons;
 import org.consort.processes.Await;
 
 /**
@@ -40,9 +41,7 @@ final class LineLoad implements AutoCloseable {
     LineLoad(Path under) throws IOException {
         socket = under.resolve("feed");
         server = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(socket));
-        Thread thread = new Thread(this::accept, "feed");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.start(this::accept, "feed");
     }
 
     /** Gives a container the bundle that submits. */

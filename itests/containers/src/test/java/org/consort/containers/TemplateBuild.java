@@ -51,10 +51,6 @@ final class TemplateBuild {
         copyTemplate();
     }
 
-    Path project() {
-        return project;
-    }
-
     /** The bundle that was built. */
     Path jar() {
         return project.resolve("target/order-1.0.0.jar");

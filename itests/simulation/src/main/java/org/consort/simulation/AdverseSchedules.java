@@ -32,14 +32,14 @@ final class AdverseSchedules {
             long outage = random.between(50, 1_200);
             for (int i = 0; i < members; i++) {
                 for (Fault fault : faultsOf(RandomSchedules.name(i), outage, random)) {
-                    faults.add(new Schedule.Timed(at + random.between(0, 30), fault));
+                    faults.add(Schedule.at(at + random.between(0, 30), fault));
                 }
             }
             long restart = random.between(1, 1_000);
             Fault kill = random.chance(0.5)
                     ? new Fault.CrashLastCopies(random.chance(0.5), random.between(0, 100), restart)
                     : new Fault.CrashMinority(random.chance(0.5), Fault.DiskFate.KEPT, restart);
-            faults.add(new Schedule.Timed(at + random.between(0, outage + 200), kill));
+            faults.add(Schedule.at(at + random.between(0, outage + 200), kill));
             at += outage + random.between(300, 1_500);
         }
         return Schedule.quiet(seed, members)

@@ -27,7 +27,7 @@ final class BundleUpdateSchedules {
                     : Math.max(
                             0, random.pick(schedule.faults()).atMillis() + random.between(-SOON_MILLIS, SOON_MILLIS));
             long away = random.chance(0.1) ? LONG_MILLIS : random.between(1, 150);
-            more.add(new Schedule.Timed(at, new Fault.Replace(who, random.pick(of), away)));
+            more.add(Schedule.at(at, new Fault.Replace(who, random.pick(of), away)));
         }
         return schedule.withExtraFaults(more);
     }

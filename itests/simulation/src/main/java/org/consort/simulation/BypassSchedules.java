@@ -38,10 +38,10 @@ final class BypassSchedules {
         for (long left = random.between(1, 4); left > 0; left--) {
             long at = random.between(5, SPAN_MILLIS / 2);
             long millis = random.between(BYPASS_MILLIS - 30, SPAN_MILLIS / 2);
-            faults.add(new Schedule.Timed(at, silence(millis)));
+            faults.add(Schedule.at(at, silence(millis)));
             if (random.chance(0.6)) {
                 long after = random.pick(List.of(BYPASS_MILLIS, millis, millis + BYPASS_MILLIS, millis / 2));
-                faults.add(new Schedule.Timed(at + after + random.between(-15, 40), further()));
+                faults.add(Schedule.at(at + after + random.between(-15, 40), further()));
             }
         }
         boolean hasOneSurvivor = random.chance(0.15);
@@ -72,8 +72,8 @@ final class BypassSchedules {
             String name = RandomSchedules.name(i);
             faults.add(
                     i == survivor
-                            ? new Schedule.Timed(at, new Fault.Pause(name, millis))
-                            : new Schedule.Timed(crashAt, new Fault.Crash(name, true, -1)));
+                            ? Schedule.at(at, new Fault.Pause(name, millis))
+                            : Schedule.at(crashAt, new Fault.Crash(name, true, -1)));
         }
         return faults;
     }

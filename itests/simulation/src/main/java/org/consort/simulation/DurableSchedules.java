@@ -64,7 +64,7 @@ final class DurableSchedules {
     }
 
     private void add(long at, Fault fault) {
-        faults.add(new Schedule.Timed(at, fault));
+        faults.add(Schedule.at(at, fault));
     }
 
     private Fault other() {

@@ -49,20 +49,19 @@ final class MinorityLossSchedules {
                 // Often all links are cut, as when a switch restarts.
                 if (random.chance(0.6)) {
                     long until = outage + random.between(0, 40);
-                    faults.add(new Schedule.Timed(at, new Fault.Split(Set.of(RandomSchedules.name(i)), until)));
+                    faults.add(Schedule.at(at, new Fault.Split(Set.of(RandomSchedules.name(i)), until)));
                 }
             }
             String who = RandomSchedules.name(random.below(members));
             if (!isComplete && random.chance(0.3)) {
-                faults.add(new Schedule.Timed(at, new Fault.DiskFull(who, random.between(50, 800))));
+                faults.add(Schedule.at(at, new Fault.DiskFull(who, random.between(50, 800))));
             }
             if (random.chance(0.3)) {
-                faults.add(new Schedule.Timed(at, new Fault.ClockSetBack(who, random.between(1, 100_000))));
+                faults.add(Schedule.at(at, new Fault.ClockSetBack(who, random.between(1, 100_000))));
             }
             long when = at + outage + (random.chance(0.5) ? random.between(0, 60) : random.between(0, 1_000));
             Fault.DiskFate disk = losesDisks ? random.pick(List.of(Fault.DiskFate.values())) : Fault.DiskFate.KEPT;
-            faults.add(new Schedule.Timed(
-                    when, new Fault.CrashMinority(random.chance(0.5), disk, random.between(1, 1_500))));
+            faults.add(Schedule.at(when, new Fault.CrashMinority(random.chance(0.5), disk, random.between(1, 1_500))));
             at = when + (isComplete ? SETTLED_MILLIS : random.between(100, 2_500));
         }
         Schedule.Load load =

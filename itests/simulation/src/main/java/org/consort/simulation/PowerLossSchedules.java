@@ -28,7 +28,7 @@ final class PowerLossSchedules {
         for (int i = 0; i < rounds; i++) {
             String last = RandomSchedules.name(random.below(members));
             if (random.chance(0.7)) {
-                faults.add(new Schedule.Timed(at, new Fault.Split(Set.of(last), random.between(100, OUTAGE_MILLIS))));
+                faults.add(Schedule.at(at, new Fault.Split(Set.of(last), random.between(100, OUTAGE_MILLIS))));
             }
             // Often all at once, about when the others continue without the one that is cut off.
             boolean together = random.chance(0.6);
@@ -39,8 +39,8 @@ final class PowerLossSchedules {
                 String who = RandomSchedules.name(k);
                 if (!who.equals(last)) {
                     long when = at + random.between(from, until);
-                    faults.add(new Schedule.Timed(at, new Fault.DiskSlow(who, diskMicros, OUTAGE_MILLIS)));
-                    faults.add(new Schedule.Timed(
+                    faults.add(Schedule.at(at, new Fault.DiskSlow(who, diskMicros, OUTAGE_MILLIS)));
+                    faults.add(Schedule.at(
                             when, new Fault.Kill(who, true, Fault.DiskFate.KEPT, random.between(1, 1_500))));
                 }
             }

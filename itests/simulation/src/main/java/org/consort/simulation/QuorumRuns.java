@@ -209,8 +209,7 @@ public enum QuorumRuns implements Runs {
             String who = RandomSchedules.name(random.below(schedule.members()));
             ProtocolStack stack =
                     new ProtocolStack(random.chance(0.6) ? QuorumFactory.TYPE : RingFactory.TYPE, Map.of());
-            changes.add(
-                    new Schedule.Timed(random.between(0, schedule.load().millis()), new Fault.ChangeStack(who, stack)));
+            changes.add(Schedule.at(random.between(0, schedule.load().millis()), new Fault.ChangeStack(who, stack)));
         }
         return schedule.withExtraFaults(changes);
     }
@@ -222,8 +221,7 @@ public enum QuorumRuns implements Runs {
             String who = RandomSchedules.name(random.below(schedule.members()));
             ProtocolStack stack = to.get(random.below(to.size()));
             Force how = random.chance(0.8) ? Force.IF_BLOCKED : Force.EVEN_IF_ORDERING;
-            forces.add(
-                    new Schedule.Timed(random.between(0, schedule.load().millis()), new Fault.Force(who, stack, how)));
+            forces.add(Schedule.at(random.between(0, schedule.load().millis()), new Fault.Force(who, stack, how)));
         }
         return schedule.withExtraFaults(forces);
     }

@@ -159,7 +159,7 @@ public enum RingRuns implements Runs {
                     ? random.between(0, schedule.load().millis())
                     : Math.max(0, random.pick(schedule.faults()).atMillis() + random.between(-15, 15));
             ProtocolStack stack = new ProtocolStack(RingFactory.TYPE, settings(random, schedule.policy()));
-            changes.add(new Schedule.Timed(at, new Fault.ChangeStack(who, stack)));
+            changes.add(Schedule.at(at, new Fault.ChangeStack(who, stack)));
         }
         return schedule.withExtraFaults(changes);
     }

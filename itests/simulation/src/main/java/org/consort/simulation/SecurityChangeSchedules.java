@@ -39,7 +39,7 @@ final class SecurityChangeSchedules {
         SeededRandom random = new SeededRandom(schedule.seed() + 5);
         List<Schedule.Timed> faults = schedule.faults().stream()
                 .map(timed -> timed.fault() instanceof Fault.ChangeStack change && random.chance(0.8)
-                        ? new Schedule.Timed(
+                        ? Schedule.at(
                                 timed.atMillis(),
                                 new Fault.ChangeStack(
                                         change.who(), change.stack().secured(LEVELS.get(random.below(LEVELS.size())))))

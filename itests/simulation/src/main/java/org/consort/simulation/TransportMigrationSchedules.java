@@ -24,8 +24,7 @@ final class TransportMigrationSchedules {
         SeededRandom random = new SeededRandom(schedule.seed() + 3);
         List<Schedule.Timed> faults = schedule.faults().stream()
                 .map(timed -> timed.fault() instanceof Fault.ChangeStack change
-                        ? new Schedule.Timed(
-                                timed.atMillis(), new Fault.ChangeStack(change.who(), over(change, random)))
+                        ? Schedule.at(timed.atMillis(), new Fault.ChangeStack(change.who(), over(change, random)))
                         : timed)
                 .toList();
         List<Schedule.Timed> stale = new ArrayList<>();
@@ -33,7 +32,7 @@ final class TransportMigrationSchedules {
             if (timed.fault() instanceof Fault.ChangeStack change && random.chance(0.5)) {
                 String whom = RandomSchedules.name(random.below(schedule.members()));
                 long at = timed.atMillis() + random.between(10, 150);
-                stale.add(new Schedule.Timed(at, new Fault.StaleEvidence(change.who(), whom)));
+                stale.add(Schedule.at(at, new Fault.StaleEvidence(change.who(), whom)));
             }
         }
         return schedule.faults(faults.toArray(new Schedule.Timed[0])).withExtraFaults(stale);
@@ -53,7 +52,7 @@ final class TransportMigrationSchedules {
             long at = schedule.faults().isEmpty() || random.chance(0.4)
                     ? random.between(0, schedule.load().millis())
                     : Math.max(0, random.pick(schedule.faults()).atMillis() - random.between(0, 60));
-            moves.add(new Schedule.Timed(at, new Fault.ChangeStack(who, new ProtocolStack(protocol, settings))));
+            moves.add(Schedule.at(at, new Fault.ChangeStack(who, new ProtocolStack(protocol, settings))));
         }
         return in(schedule.withExtraFaults(moves));
     }

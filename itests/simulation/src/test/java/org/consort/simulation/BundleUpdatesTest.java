@@ -27,7 +27,7 @@ class BundleUpdatesTest {
         Schedule.Timed[] faults = new Schedule.Timed[8];
         for (int i = 0; i < faults.length; i++) {
             String who = String.valueOf((char) ('a' + i % 3));
-            faults[i] = new Schedule.Timed(100 + 300L * i, new Fault.Replace(who, part, 60));
+            faults[i] = Schedule.at(100 + 300L * i, new Fault.Replace(who, part, 60));
         }
         SimResult result = RingRuns.whole(schedule.faults(faults));
         result.orThrow("");
@@ -45,9 +45,9 @@ class BundleUpdatesTest {
             RingRuns.whole(Schedule.quiet(seed, 3)
                             .load(new Schedule.Load(2_000, 5_000, 100, 1))
                             .faults(
-                                    new Schedule.Timed(300, new Fault.Replace("b", Fault.Part.TRANSPORT, 80)),
-                                    new Schedule.Timed(300, new Fault.Replace("c", Fault.Part.TRANSPORT, 80)),
-                                    new Schedule.Timed(370, new Fault.Split(Set.of("a"), 1_200))))
+                                    Schedule.at(300, new Fault.Replace("b", Fault.Part.TRANSPORT, 80)),
+                                    Schedule.at(300, new Fault.Replace("c", Fault.Part.TRANSPORT, 80)),
+                                    Schedule.at(370, new Fault.Split(Set.of("a"), 1_200))))
                     .orThrow("seed " + seed);
         }
     }
@@ -74,9 +74,9 @@ class BundleUpdatesTest {
             RingRuns.whole(Schedule.quiet(cutMillis, 3)
                             .load(new Schedule.Load(1_000, 20_000, 100, 1))
                             .faults(
-                                    new Schedule.Timed(100, new Fault.Replace("b", Fault.Part.PROTOCOL, 2_500)),
-                                    new Schedule.Timed(cutMillis, new Fault.Split(Set.of("c"), 700)),
-                                    new Schedule.Timed(1_000, new Fault.Crash("b", true, 200))))
+                                    Schedule.at(100, new Fault.Replace("b", Fault.Part.PROTOCOL, 2_500)),
+                                    Schedule.at(cutMillis, new Fault.Split(Set.of("c"), 700)),
+                                    Schedule.at(1_000, new Fault.Crash("b", true, 200))))
                     .orThrow("cut after " + cutMillis + " ms");
         }
     }
@@ -92,9 +92,9 @@ class BundleUpdatesTest {
             RingRuns.whole(Schedule.quiet(crashMillis, 3)
                             .load(new Schedule.Load(1_600, 20_000, 100, 1))
                             .faults(
-                                    new Schedule.Timed(60, new Fault.Replace("c", Fault.Part.TRANSPORT, 2_500)),
-                                    new Schedule.Timed(440, new Fault.Replace("b", Fault.Part.TRANSPORT, 100)),
-                                    new Schedule.Timed(crashMillis, new Fault.Crash("a", true, 700))))
+                                    Schedule.at(60, new Fault.Replace("c", Fault.Part.TRANSPORT, 2_500)),
+                                    Schedule.at(440, new Fault.Replace("b", Fault.Part.TRANSPORT, 100)),
+                                    Schedule.at(crashMillis, new Fault.Crash("a", true, 700))))
                     .orThrow("crash after " + crashMillis + " ms");
         }
     }

@@ -21,8 +21,8 @@ class ClockSetBackTest {
         Schedule schedule = Schedule.quiet(5, 2)
                 .load(new Schedule.Load(12_000, 20_000, 100, 1))
                 .faults(
-                        new Schedule.Timed(1_000, new Fault.ClockSetBack("b", 60_000)),
-                        new Schedule.Timed(1_001, new Fault.Crash("b", false, 4_000)));
+                        Schedule.at(1_000, new Fault.ClockSetBack("b", 60_000)),
+                        Schedule.at(1_001, new Fault.Crash("b", false, 4_000)));
 
         SimResult result = protocol.equals("ring") ? RingRuns.whole(schedule) : QuorumRuns.whole(schedule);
 

@@ -64,7 +64,7 @@ class CollectivesTest {
         SeededRandom random = new SeededRandom(seed * 17);
         List<Schedule.Timed> faults = new ArrayList<>();
         for (long at = random.between(0, 400); at < MILLIS; at += random.between(350, 700)) {
-            faults.add(new Schedule.Timed(at, fault(random)));
+            faults.add(Schedule.at(at, fault(random)));
         }
         return Schedule.quiet(seed, MEMBERS)
                 .load(new Schedule.Load(MILLIS, 200_000, 100, 0.8))

@@ -1,5 +1,6 @@
 package org.consort.simulation;
 
+import static org.consort.testkit.sim.Schedule.at;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -23,10 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CrashReportsTest {
 
     private static final long RETURN_MILLIS = 2_500;
-
-    private static Schedule.Timed at(long millis, Fault fault) {
-        return new Schedule.Timed(millis, fault);
-    }
 
     /** The others had begun the next epoch when they lost power, and may not have written that down yet. */
     @Test

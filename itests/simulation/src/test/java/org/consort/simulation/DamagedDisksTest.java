@@ -108,7 +108,7 @@ class DamagedDisksTest {
             // Disks that go back in time, and nodes that are cut off, may then be in an earlier epoch.
             ProtocolStack other =
                     ProtocolStack.of("quorum").with("storage", "durable").with("election.timeout.ms", "160");
-            faults.add(new Schedule.Timed(random.between(0, OUTAGE_MILLIS), new Fault.ChangeStack("b", other)));
+            faults.add(Schedule.at(random.between(0, OUTAGE_MILLIS), new Fault.ChangeStack("b", other)));
         }
         long restartMillis = 1;
         for (String node : startingOrder) {
@@ -116,12 +116,12 @@ class DamagedDisksTest {
             if (random.chance(
                     !damaged.contains(node) && 2 * startingOrder.indexOf(node) < startingOrder.size() ? 0.6 : 0.1)) {
                 long cutMillis = random.between(1, 600) >> random.below(3);
-                faults.add(new Schedule.Timed(OUTAGE_MILLIS - cutMillis, new Fault.Split(Set.of(node), cutMillis + 1)));
+                faults.add(Schedule.at(OUTAGE_MILLIS - cutMillis, new Fault.Split(Set.of(node), cutMillis + 1)));
             }
-            faults.add(new Schedule.Timed(random.between(0, OUTAGE_MILLIS - 1), new Fault.DiskImage(node)));
+            faults.add(Schedule.at(random.between(0, OUTAGE_MILLIS - 1), new Fault.DiskImage(node)));
             DiskFate fate = damaged.contains(node) ? random.pick(DAMAGE) : DiskFate.KEPT;
-            faults.add(new Schedule.Timed(OUTAGE_MILLIS, new Fault.Kill(node, true, fate, -1)));
-            faults.add(new Schedule.Timed(OUTAGE_MILLIS + restartMillis, new Fault.Join(node)));
+            faults.add(Schedule.at(OUTAGE_MILLIS, new Fault.Kill(node, true, fate, -1)));
+            faults.add(Schedule.at(OUTAGE_MILLIS + restartMillis, new Fault.Join(node)));
             restartMillis += random.between(0, 1_500) >> random.below(2);
         }
         return faults;

@@ -33,9 +33,9 @@ class DeathWhileAdmittingTest {
                 Schedule schedule = Schedule.quiet(seed, 2)
                         .load(new Schedule.Load(6_000, 20_000, 100, 1))
                         .faults(
-                                new Schedule.Timed(JOIN_MILLIS - 1, new Fault.Cut(dying, "c", CUT_MILLIS)),
-                                new Schedule.Timed(JOIN_MILLIS, new Fault.Join("c")),
-                                new Schedule.Timed(
+                                Schedule.at(JOIN_MILLIS - 1, new Fault.Cut(dying, "c", CUT_MILLIS)),
+                                Schedule.at(JOIN_MILLIS, new Fault.Join("c")),
+                                Schedule.at(
                                         JOIN_MILLIS + CUT_MILLIS,
                                         new Fault.CrashAtSend(dying, sends, seed % 4 > 1, true)));
                 SimResult result = ClusterSim.run(new ClusterSim.Plan(protocol, List.of(), Map.of()), schedule);

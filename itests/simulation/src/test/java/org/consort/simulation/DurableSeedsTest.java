@@ -56,8 +56,8 @@ class DurableSeedsTest {
             Schedule schedule = Schedule.quiet(seed, 3)
                     .load(new Schedule.Load(2_500, 20_000, 100, 1))
                     .faults(
-                            new Schedule.Timed(200, new Fault.ChangeStack("b", durable)),
-                            new Schedule.Timed(1_500, new Fault.KillAll(seed % 2 == 0, 100)));
+                            Schedule.at(200, new Fault.ChangeStack("b", durable)),
+                            Schedule.at(1_500, new Fault.KillAll(seed % 2 == 0, 100)));
             ClusterSim.run(
                             new ClusterSim.Plan(
                                     List.of(new RingFactory(), new QuorumFactory()),

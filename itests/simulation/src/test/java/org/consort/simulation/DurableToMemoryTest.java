@@ -1,5 +1,6 @@
 package org.consort.simulation;
 
+import static org.consort.testkit.sim.Schedule.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -234,9 +235,5 @@ class DurableToMemoryTest {
 
     private static long[] seeds() {
         return Seeds.fixedAndFresh("DurableToMemoryTest", 60, 10).toArray();
-    }
-
-    private static Schedule.Timed at(long millis, Fault fault) {
-        return new Schedule.Timed(millis, fault);
     }
 }

@@ -71,8 +71,8 @@ class EquilibriumTest {
                 equilibrium,
                 schedule(seed, false)
                         .faults(
-                                new Schedule.Timed(300, new Fault.Split(Set.of(who), 1_000)),
-                                new Schedule.Timed(700, new Fault.Replace(who, Fault.Part.MODEL, 1_000))));
+                                Schedule.at(300, new Fault.Split(Set.of(who), 1_000)),
+                                Schedule.at(700, new Fault.Replace(who, Fault.Part.MODEL, 1_000))));
 
         result.orThrow("EquilibriumTest");
         assertEquals(Optional.empty(), equilibrium.violation(result.history().alive()));

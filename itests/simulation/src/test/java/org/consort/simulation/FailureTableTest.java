@@ -92,8 +92,8 @@ class FailureTableTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5})
     void all_machines_of_a_durable_group_may_lose_power(int members) {
-        SimResult result = QuorumRuns.kept(
-                Schedule.quiet(1, members).faults(new Schedule.Timed(300, new Fault.KillAll(true, 50))));
+        SimResult result =
+                QuorumRuns.kept(Schedule.quiet(1, members).faults(Schedule.at(300, new Fault.KillAll(true, 50))));
 
         result.orThrow("FailureTableTest");
         assertEquals(members, result.history().all(Event.FinalState.class).size());
@@ -122,7 +122,7 @@ class FailureTableTest {
         List<Schedule.Timed> faults = new ArrayList<>();
         for (int i = 0; i < failing; i++) {
             String who = RandomSchedules.name((int) (quiet.seed() + i) % quiet.members());
-            faults.add(new Schedule.Timed(
+            faults.add(Schedule.at(
                     1_000 + i * how.apartMillis, new Fault.Kill(who, !how.isReported, Fault.DiskFate.KEPT, -1)));
         }
         Schedule.Load load = new Schedule.Load(5_000 + failing * how.apartMillis, 20_000, 100, 1);

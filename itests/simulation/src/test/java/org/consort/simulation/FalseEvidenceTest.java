@@ -24,11 +24,11 @@ class FalseEvidenceTest {
     void closed_ports_do_not_create_a_second_history(String protocol) {
         int nodes = protocol.equals("ring") ? 3 : 2;
         List<Schedule.Timed> faults = new ArrayList<>();
-        faults.add(new Schedule.Timed(500, new Fault.Split(Set.of("a"), 600)));
+        faults.add(Schedule.at(500, new Fault.Split(Set.of("a"), 600)));
         for (int i = 1; i < nodes; i++) {
             String other = RandomSchedules.name(i);
-            faults.add(new Schedule.Timed(501, new Fault.FalseEvidence("a", other)));
-            faults.add(new Schedule.Timed(502, new Fault.FalseEvidence(other, "a")));
+            faults.add(Schedule.at(501, new Fault.FalseEvidence("a", other)));
+            faults.add(Schedule.at(502, new Fault.FalseEvidence(other, "a")));
         }
         Schedule schedule = Schedule.quiet(3, nodes)
                 .load(new Schedule.Load(4_000, 10_000, 100, 1))

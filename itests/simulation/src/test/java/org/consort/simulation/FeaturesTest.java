@@ -134,7 +134,7 @@ class FeaturesTest {
         SeededRandom random = new SeededRandom(seed * 7);
         List<Schedule.Timed> faults = new ArrayList<>();
         for (long left = random.between(2, 10); left > 0; left--) {
-            faults.add(new Schedule.Timed(random.between(50, MILLIS), fault(random)));
+            faults.add(Schedule.at(random.between(50, MILLIS), fault(random)));
         }
         for (long left = random.between(0, 2); left > 0; left--) {
             faults.addAll(restart(random, random.between(1_000, MILLIS), isDurable(seed)));
@@ -147,12 +147,12 @@ class FeaturesTest {
 
     /** All nodes stop. The first seed, which is the likely founder, may have missed the last deployments, or lose its disk. */
     private static List<Schedule.Timed> restart(SeededRandom random, long at, boolean isDurable) {
-        Schedule.Timed all = new Schedule.Timed(at, new Fault.KillAll(random.chance(0.5), 400));
+        Schedule.Timed all = Schedule.at(at, new Fault.KillAll(random.chance(0.5), 400));
         long earlier = random.between(0, 900);
         Fault.DiskFate disk = !isDurable && random.chance(0.4) ? Fault.DiskFate.EMPTIED : Fault.DiskFate.KEPT;
         return random.chance(0.3)
                 ? List.of(all)
-                : List.of(new Schedule.Timed(at - earlier, new Fault.Kill("a", false, disk, earlier + 1)), all);
+                : List.of(Schedule.at(at - earlier, new Fault.Kill("a", false, disk, earlier + 1)), all);
     }
 
     private static Fault fault(SeededRandom random) {

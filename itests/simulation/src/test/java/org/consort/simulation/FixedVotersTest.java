@@ -375,7 +375,7 @@ class FixedVotersTest {
         }
 
         Scenario then(Fault fault, long pauseMillis) {
-            faults.add(new Schedule.Timed(nowMillis, fault));
+            faults.add(Schedule.at(nowMillis, fault));
             return pause(pauseMillis);
         }
 

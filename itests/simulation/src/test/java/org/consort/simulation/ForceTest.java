@@ -1,5 +1,6 @@
 package org.consort.simulation;
 
+import static org.consort.testkit.sim.Schedule.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -29,10 +30,6 @@ class ForceTest {
     private static final ProtocolStack DURABLE = QUORUM.with("storage", "durable");
     private static final ProtocolStack RING = ProtocolStack.of("ring");
     private static final Schedule.Load LOAD = new Schedule.Load(4_000, 20_000, 100, 1);
-
-    private static Schedule.Timed at(long millis, Fault fault) {
-        return new Schedule.Timed(millis, fault);
-    }
 
     private static SimResult run(long seed, int members, Schedule.Timed... faults) {
         SimResult result =

@@ -21,9 +21,9 @@ class FullDiskLeaverTest {
                 Schedule schedule = Schedule.quiet(later, 5)
                         .load(LOAD)
                         .faults(
-                                new Schedule.Timed(1_000, new Fault.Leave(who)),
-                                new Schedule.Timed(1_000 + later, new Fault.DiskFull(who, 2_000)),
-                                new Schedule.Timed(1_000 + later, new Fault.Crash("a", true, 3_000)));
+                                Schedule.at(1_000, new Fault.Leave(who)),
+                                Schedule.at(1_000 + later, new Fault.DiskFull(who, 2_000)),
+                                Schedule.at(1_000 + later, new Fault.Crash("a", true, 3_000)));
 
                 QuorumRuns.kept(schedule).orThrow(who + " leaves, all else " + later + " ms later");
             }

@@ -18,10 +18,10 @@ class FullDiskTest {
         SimResult result = RingRuns.whole(Schedule.quiet(1, 3)
                 .load(new Schedule.Load(9_000, 50_000, 100, 1))
                 .faults(
-                        new Schedule.Timed(1_900, new Fault.DiskFull("b", 1_500)),
-                        new Schedule.Timed(2_000, new Fault.Split(Set.of("c"), 4_000)),
-                        new Schedule.Timed(5_000, new Fault.Kill("a", true, Fault.DiskFate.KEPT, 2_000)),
-                        new Schedule.Timed(5_000, new Fault.Kill("b", true, Fault.DiskFate.KEPT, 2_000))));
+                        Schedule.at(1_900, new Fault.DiskFull("b", 1_500)),
+                        Schedule.at(2_000, new Fault.Split(Set.of("c"), 4_000)),
+                        Schedule.at(5_000, new Fault.Kill("a", true, Fault.DiskFate.KEPT, 2_000)),
+                        Schedule.at(5_000, new Fault.Kill("b", true, Fault.DiskFate.KEPT, 2_000))));
 
         result.orThrow("FullDiskTest");
         assertEquals(

@@ -24,7 +24,7 @@ class GracefulLeaveTest {
         for (String leaver : List.of("a", "b")) {
             for (int seed = 1; seed <= Seeds.scaled(10); seed++) {
                 Fault.Leave leave = new Fault.Leave(leaver);
-                SimResult result = RingRuns.whole(Schedule.quiet(seed, 2).faults(new Schedule.Timed(100, leave)));
+                SimResult result = RingRuns.whole(Schedule.quiet(seed, 2).faults(Schedule.at(100, leave)));
                 result.orThrow("seed " + seed);
                 assertEquals(
                         1, lastView(result, leaver.equals("b") ? "a" : "b").size(), leaver + " leaves, seed " + seed);
@@ -42,7 +42,7 @@ class GracefulLeaveTest {
         Schedule schedule = Schedule.quiet(seed, 40)
                 .load(new Schedule.Load(300, 100_000, 100, 1))
                 .withExtraFaults(leavers.stream()
-                        .map(name -> new Schedule.Timed(100, new Fault.Leave(name)))
+                        .map(name -> Schedule.at(100, new Fault.Leave(name)))
                         .toList());
 
         SimResult result = QuorumRuns.whole(schedule);

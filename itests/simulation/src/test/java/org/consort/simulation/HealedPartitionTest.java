@@ -32,7 +32,7 @@ class HealedPartitionTest {
         for (long seed = 1; seed <= Seeds.scaled(250); seed++) {
             List<Schedule.Timed> cuts = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
-                cuts.add(new Schedule.Timed(1_000, new Fault.Split(Set.of(RandomSchedules.name(i)), CUT_MILLIS)));
+                cuts.add(Schedule.at(1_000, new Fault.Split(Set.of(RandomSchedules.name(i)), CUT_MILLIS)));
             }
             pass(seed, 3, cuts);
         }
@@ -56,8 +56,8 @@ class HealedPartitionTest {
     }
 
     private static void cut(List<Schedule.Timed> cuts, String one, String other, int millis) {
-        cuts.add(new Schedule.Timed(1_000, new Fault.Cut(one, other, millis)));
-        cuts.add(new Schedule.Timed(1_000, new Fault.Cut(other, one, millis)));
+        cuts.add(Schedule.at(1_000, new Fault.Cut(one, other, millis)));
+        cuts.add(Schedule.at(1_000, new Fault.Cut(other, one, millis)));
     }
 
     /** Two members never hear each other again: one of them fails. */
@@ -74,7 +74,7 @@ class HealedPartitionTest {
                     boolean returns = !(Set.of(lost, unheard).contains(from)
                             && Set.of(lost, unheard).contains(to));
                     long millis = returns ? CUT_MILLIS + random.nextInt(100) : 60_000;
-                    cuts.add(new Schedule.Timed(1_000, new Fault.Cut(from, to, millis)));
+                    cuts.add(Schedule.at(1_000, new Fault.Cut(from, to, millis)));
                 }
             }
             pass(seed, 3, cuts, random.nextInt(400));
@@ -95,7 +95,7 @@ class HealedPartitionTest {
                 for (int to = 0; to < 5; to++) {
                     if (Math.abs(from - to) > 1) {
                         Fault cut = new Fault.Cut(RandomSchedules.name(from), RandomSchedules.name(to), 6_000);
-                        cuts.add(new Schedule.Timed(1_000, cut));
+                        cuts.add(Schedule.at(1_000, cut));
                     }
                 }
             }
@@ -122,7 +122,7 @@ class HealedPartitionTest {
     @Test
     void after_an_even_split() {
         for (long seed = 1; seed <= Seeds.scaled(150); seed++) {
-            pass(seed, 4, List.of(new Schedule.Timed(1_000, new Fault.Split(Set.of("a", "c"), CUT_MILLIS))));
+            pass(seed, 4, List.of(Schedule.at(1_000, new Fault.Split(Set.of("a", "c"), CUT_MILLIS))));
         }
     }
 
@@ -140,8 +140,7 @@ class HealedPartitionTest {
         Schedule schedule = Schedule.quiet(seed, members)
                 .load(new Schedule.Load(10_000, 20_000, 100, 1))
                 .withExtraFaults(cuts)
-                .withExtraFaults(
-                        List.of(new Schedule.Timed(at, new Fault.Kill(lost, true, Fault.DiskFate.KEPT, 60_000))));
+                .withExtraFaults(List.of(Schedule.at(at, new Fault.Kill(lost, true, Fault.DiskFate.KEPT, 60_000))));
 
         SimResult result = RingRuns.whole(schedule);
 

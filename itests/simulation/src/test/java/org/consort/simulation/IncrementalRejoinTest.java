@@ -54,8 +54,8 @@ class IncrementalRejoinTest {
         for (long seed = 1; seed <= SEEDS; seed++) {
             Schedule schedule = schedule(seed, storage)
                     .faults(
-                            new Schedule.Timed(200, new Fault.Split(Set.of(node(seed)), 700)),
-                            new Schedule.Timed(1_500, new Fault.Pause(node(seed / 2), 700)));
+                            Schedule.at(200, new Fault.Split(Set.of(node(seed)), 700)),
+                            Schedule.at(1_500, new Fault.Pause(node(seed / 2), 700)));
 
             Transfers transfers = pass(protocol.equals("ring") ? new RingFactory() : new QuorumFactory(), schedule);
 
@@ -71,8 +71,8 @@ class IncrementalRejoinTest {
             Fault stop = seed % 3 == 0
                     ? new Fault.Leave(who)
                     : new Fault.Kill(who, seed % 3 == 1, Fault.DiskFate.KEPT, 60_000);
-            Schedule schedule = schedule(seed, "durable")
-                    .faults(new Schedule.Timed(1_500, stop), new Schedule.Timed(2_000, new Fault.Join(who)));
+            Schedule schedule =
+                    schedule(seed, "durable").faults(Schedule.at(1_500, stop), Schedule.at(2_000, new Fault.Join(who)));
 
             assertEquals(
                     1, pass(new QuorumFactory(), schedule).count("transfers.incremental.received"), "seed " + seed);
@@ -89,8 +89,8 @@ class IncrementalRejoinTest {
                     .settings(Map.of("resilience", "0"))
                     .load(new Schedule.Load(1_200, 2_000, 100, 1))
                     .faults(
-                            new Schedule.Timed(200, new Fault.Split(Set.of(node(seed)), 100)),
-                            new Schedule.Timed(250, new Fault.Pause(node(seed), 700)));
+                            Schedule.at(200, new Fault.Split(Set.of(node(seed)), 100)),
+                            Schedule.at(250, new Fault.Pause(node(seed), 700)));
 
             full += 1 - pass(new RingFactory(), schedule).count("transfers.incremental.received");
         }

@@ -44,7 +44,7 @@ class JoinThrottleTest {
     private static final long SEEDS = Seeds.scaled(1);
     private static final String LOWEST = "16384";
     private static final Schedule.Timed[] SLOW_JOINER = {
-        new Schedule.Timed(0, new Fault.Throttle("d", 200_000, 60_000)), new Schedule.Timed(100, new Fault.Join("d"))
+        Schedule.at(0, new Fault.Throttle("d", 200_000, 60_000)), Schedule.at(100, new Fault.Join("d"))
     };
 
     /** A model whose state has this size. Without it, the joiner would be admitted before it can fall behind. */
@@ -112,7 +112,7 @@ class JoinThrottleTest {
         for (long seed = 1; seed <= SEEDS; seed++) {
             String who = RandomSchedules.name((int) ((seed - 1) % 4));
             Fault fault = seed % 3 == 0 ? new Fault.Pause(who, 700) : new Fault.Crash(who, seed % 3 == 2, -1);
-            Schedule.Timed timed = new Schedule.Timed(500 + seed * 137 % 1_500, fault);
+            Schedule.Timed timed = Schedule.at(500 + seed * 137 % 1_500, fault);
             isAdmittedUnderLoad(protocol, schedule(seed).withExtraFaults(List.of(timed)), LOWEST);
         }
     }
@@ -137,8 +137,8 @@ class JoinThrottleTest {
         Schedule schedule = Schedule.quiet(1, 3)
                 .load(new Schedule.Load(millis, gapMicros, 2_000, 1))
                 .faults(
-                        new Schedule.Timed(0, new Fault.Throttle("d", bytesPerSecond, 60_000)),
-                        new Schedule.Timed(100, new Fault.Join("d")));
+                        Schedule.at(0, new Fault.Throttle("d", bytesPerSecond, 60_000)),
+                        Schedule.at(100, new Fault.Join("d")));
         List<Long> writeNanos = new ArrayList<>();
         SimResult result = ClusterSim.runOnce(plan, schedule, Trace.none(), new Application() {
             @Override

@@ -55,8 +55,7 @@ class LastMemberTest {
         List<Schedule.Timed> faults = new ArrayList<>();
         for (int i = 1; i < members; i++) {
             String who = RandomSchedules.name(i);
-            faults.add(new Schedule.Timed(
-                    1_000 + i * gapMillis, new Fault.Crash(who, how.evident(), how.restartMillis())));
+            faults.add(Schedule.at(1_000 + i * gapMillis, new Fault.Crash(who, how.evident(), how.restartMillis())));
         }
         Schedule schedule = Schedule.quiet(seed, members)
                 .load(new Schedule.Load(12_000, 20_000, 100, 1))

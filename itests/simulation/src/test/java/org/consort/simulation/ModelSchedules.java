@@ -47,7 +47,7 @@ final class ModelSchedules {
         SeededRandom random = new SeededRandom(seed);
         List<Schedule.Timed> faults = new ArrayList<>();
         for (long left = random.between(0, 6); left > 0; left--) {
-            faults.add(new Schedule.Timed(random.between(50, millis), fault(random, spared)));
+            faults.add(Schedule.at(random.between(50, millis), fault(random, spared)));
         }
         faults.sort(Comparator.comparingLong(Schedule.Timed::atMillis));
         return faults.toArray(new Schedule.Timed[0]);

@@ -116,7 +116,7 @@ class OutageTest {
                 true);
         Schedule schedule = Schedule.quiet(seed, 3)
                 .load(new Schedule.Load(RUN_MILLIS, 200_000, 100, 1))
-                .faults(faults.map(fault -> new Schedule.Timed(at, fault)).toArray(Schedule.Timed[]::new));
+                .faults(faults.map(fault -> Schedule.at(at, fault)).toArray(Schedule.Timed[]::new));
 
         ClusterSim.runOnce(plan, schedule, Trace.none(), process -> clients.add(new Client(process)))
                 .orThrow("OutageTest, seed " + seed);

@@ -1,5 +1,6 @@
 package org.consort.simulation;
 
+import static org.consort.testkit.sim.Schedule.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -117,10 +118,6 @@ class ProtocolExceptionTest {
 
     private static long[] seeds() {
         return Seeds.fixedAndFresh("ProtocolExceptionTest", 20, 4).toArray();
-    }
-
-    private static Schedule.Timed at(long millis, Fault fault) {
-        return new Schedule.Timed(millis, fault);
     }
 
     private static Schedule.Timed update(String node) {

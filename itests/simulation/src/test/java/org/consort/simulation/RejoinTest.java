@@ -37,10 +37,10 @@ class RejoinTest {
         Schedule schedule = Schedule.quiet(seed, 3)
                 .load(LOAD)
                 .faults(
-                        new Schedule.Timed(300 + seed, new Fault.Pause("b", 900)),
-                        new Schedule.Timed(1_700 - seed, new Fault.Pause("c", 900)),
-                        new Schedule.Timed(1_900 + seed, new Fault.Join("d")),
-                        new Schedule.Timed(2_400, new Fault.FalseSuspicion("a", "b", 700)));
+                        Schedule.at(300 + seed, new Fault.Pause("b", 900)),
+                        Schedule.at(1_700 - seed, new Fault.Pause("c", 900)),
+                        Schedule.at(1_900 + seed, new Fault.Join("d")),
+                        Schedule.at(2_400, new Fault.FalseSuspicion("a", "b", 700)));
         ControlWorkload control = new ControlWorkload();
         SimResult result = ClusterSim.run(new ClusterSim.Plan(new RingFactory(), List.of(control), Map.of()), schedule);
         result.orThrow("RejoinTest, seed " + seed);

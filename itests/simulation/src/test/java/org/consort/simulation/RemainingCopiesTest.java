@@ -38,7 +38,7 @@ class RemainingCopiesTest {
     @CsvSource({"3, 1", "4, 1", "5, 2"})
     void a_ring_continued_without_the_remaining_members_and_lost_its_power(int members, int remaining) {
         List<Schedule.Timed> faults = kill(names(remaining, members), true, Fault.DiskFate.KEPT);
-        faults.add(new Schedule.Timed(200, new Fault.Split(names(0, remaining), 1_500)));
+        faults.add(Schedule.at(200, new Fault.Split(names(0, remaining), 1_500)));
         assertComplete(RingRuns::whole, members, faults);
     }
 
@@ -46,7 +46,7 @@ class RemainingCopiesTest {
     @Test
     void a_ring_continued_without_a_member_that_was_stopped() {
         List<Schedule.Timed> faults = kill(Set.of("b", "c"), true, Fault.DiskFate.KEPT);
-        faults.add(new Schedule.Timed(200, new Fault.Pause("a", 1_500)));
+        faults.add(Schedule.at(200, new Fault.Pause("a", 1_500)));
         assertComplete(RingRuns::whole, 3, faults);
     }
 
@@ -54,7 +54,7 @@ class RemainingCopiesTest {
     @Test
     void members_that_lost_their_disks_too_do_not_count() {
         List<Schedule.Timed> faults = kill(Set.of("b", "c"), true, Fault.DiskFate.EMPTIED);
-        faults.add(new Schedule.Timed(200, new Fault.Split(Set.of("a"), 1_500)));
+        faults.add(Schedule.at(200, new Fault.Split(Set.of("a"), 1_500)));
         for (long seed = 1; seed <= SEEDS; seed++) {
             List<Event.FinalState> finalState = run(RingRuns::whole, schedule(seed, 3, faults));
             assertTrue(finalState.stream().allMatch(one -> one.status() == Event.Status.BLOCKED), finalState::toString);
@@ -73,7 +73,7 @@ class RemainingCopiesTest {
     private static List<Schedule.Timed> kill(Set<String> names, boolean power, Fault.DiskFate disks) {
         return names.stream()
                 .sorted()
-                .map(who -> new Schedule.Timed(1_000, new Fault.Kill(who, power, disks, 1_000)))
+                .map(who -> Schedule.at(1_000, new Fault.Kill(who, power, disks, 1_000)))
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 

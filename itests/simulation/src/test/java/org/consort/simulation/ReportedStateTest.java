@@ -29,7 +29,7 @@ class ReportedStateTest {
     void listeners_hear_of_a_disk_that_fails_and_that_it_works_again() {
         Schedule schedule = Schedule.quiet(1, 3)
                 .load(new Schedule.Load(2_000, 20_000, 100, 1))
-                .faults(new Schedule.Timed(500, new Fault.DiskFull("b", 400)));
+                .faults(Schedule.at(500, new Fault.DiskFull("b", 400)));
 
         runOnDisk(schedule);
 
@@ -47,9 +47,9 @@ class ReportedStateTest {
         runOnDisk(Schedule.quiet(1, 3)
                 .load(new Schedule.Load(8_000, 10_000, 1_000, 1))
                 .faults(
-                        new Schedule.Timed(0, new Fault.DiskSmall("a", 400_000)),
-                        new Schedule.Timed(0, new Fault.DiskSmall("b", 400_000)),
-                        new Schedule.Timed(100, new Fault.Crash("c", false, -1))));
+                        Schedule.at(0, new Fault.DiskSmall("a", 400_000)),
+                        Schedule.at(0, new Fault.DiskSmall("b", 400_000)),
+                        Schedule.at(100, new Fault.Crash("c", false, -1))));
 
         assertNeverReported("disk is failing");
     }
@@ -57,7 +57,7 @@ class ReportedStateTest {
     @Test
     void nobody_is_blocked_while_nodes_join() {
         for (long seed = 1; seed <= Seeds.scaled(10); seed++) {
-            Schedule schedule = Schedule.quiet(seed, 3).faults(new Schedule.Timed(100, new Fault.Join("d")));
+            Schedule schedule = Schedule.quiet(seed, 3).faults(Schedule.at(100, new Fault.Join("d")));
             ClusterSim.run(new ClusterSim.Plan(new RingFactory(), List.of(hearing), Map.of()), schedule)
                     .orThrow("ReportedStateTest");
             runOnDisk(schedule);

@@ -1,5 +1,6 @@
 package org.consort.simulation;
 
+import static org.consort.testkit.sim.Schedule.at;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -20,10 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member that yields keeps the group's state until it has it again. So the state is not lost with the only member that has it meanwhile. */
 class RetainedStateTest {
-
-    private static Schedule.Timed at(long millis, Fault fault) {
-        return new Schedule.Timed(millis, fault);
-    }
 
     private static List<Long> moments(long fromMillis, long toMillis, long stepMillis) {
         return Seeds.sample(LongStream.iterate(fromMillis, at -> at < toMillis, at -> at + stepMillis)

@@ -157,7 +157,7 @@ class SilentMemberTest {
                 .withExtraFaults(names.stream()
                         .filter(name -> !others.contains(name))
                         .flatMap(victim -> failure.of(victim, others, millis))
-                        .map(fault -> new Schedule.Timed(start, fault))
+                        .map(fault -> Schedule.at(start, fault))
                         .toList());
         ClientWaits waits = new ClientWaits();
         String which = "seed " + seed + ", " + names + " without all but " + others + " from " + start + " for "

@@ -38,7 +38,7 @@ class SlowNetworkTest {
                         quiet.settings(),
                         conditions,
                         new Schedule.Load(3_000, 20_000, 100, 1),
-                        List.of(new Schedule.Timed(500, new Fault.Crash("a", false, -1))));
+                        List.of(Schedule.at(500, new Fault.Crash("a", false, -1))));
                 ProtocolSim.run(new TestedProtocol(protocol), schedule)
                         .orThrow(protocol.type() + " with " + delay + " ms, seed " + seed);
             }
@@ -50,9 +50,7 @@ class SlowNetworkTest {
     void a_joiner_is_not_admitted_while_the_group_writes_faster_than_its_link() {
         Schedule schedule = Schedule.quiet(1, 3)
                 .load(new Schedule.Load(2_000, 1_000, 100, 1))
-                .faults(
-                        new Schedule.Timed(0, new Fault.Throttle("d", 20_000, 60_000)),
-                        new Schedule.Timed(100, new Fault.Join("d")));
+                .faults(Schedule.at(0, new Fault.Throttle("d", 20_000, 60_000)), Schedule.at(100, new Fault.Join("d")));
 
         SimResult result = RingRuns.whole(schedule);
 

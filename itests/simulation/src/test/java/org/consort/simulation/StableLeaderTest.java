@@ -31,7 +31,7 @@ class StableLeaderTest {
         for (int i = 0; i < 6; i++) {
             // First the whole machine stalls, then only the followers do.
             for (String name : i < 3 ? NAMES : NAMES.subList(1, 3)) {
-                faults.add(new Schedule.Timed(100 + 617 * i, new Fault.Pause(name, 140 + 100 * (i % 3))));
+                faults.add(Schedule.at(100 + 617 * i, new Fault.Pause(name, 140 + 100 * (i % 3))));
             }
         }
 
@@ -42,7 +42,7 @@ class StableLeaderTest {
     @ValueSource(longs = {100, 300})
     void distant_members_replace_a_leader_once(long roundTripMillis) {
         long delay = roundTripMillis / 2 * MILLI;
-        Schedule near = load(8_000, 100).faults(new Schedule.Timed(3_000, new Fault.Pause("a", 1_500)));
+        Schedule near = load(8_000, 100).faults(Schedule.at(3_000, new Fault.Pause("a", 1_500)));
         NetworkConditions far = new NetworkConditions(delay, delay + 10 * MILLI, 0, 0, 1 << 20);
 
         assertEquals(
@@ -54,7 +54,7 @@ class StableLeaderTest {
     @Test
     void members_with_slow_disks_elect_a_leader_and_keep_it() {
         Schedule schedule = load(8_000, 100)
-                .faults(new Schedule.Timed(1_000, new Fault.Pause("a", 1_500)))
+                .faults(Schedule.at(1_000, new Fault.Pause("a", 1_500)))
                 .withExtraFaults(everywhere(NAMES.stream().map(name -> new Fault.DiskSlow(name, 200_000, 8_000))));
 
         long elections = elections(Stack.DURABLE_QUORUM, schedule);
@@ -79,7 +79,7 @@ class StableLeaderTest {
     }
 
     private static List<Schedule.Timed> everywhere(Stream<Fault> faults) {
-        return faults.map(fault -> new Schedule.Timed(0, fault)).toList();
+        return faults.map(fault -> Schedule.at(0, fault)).toList();
     }
 
     /** How many terms have begun after the first. Nobody may be excluded. */

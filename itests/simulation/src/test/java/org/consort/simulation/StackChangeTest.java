@@ -30,7 +30,7 @@ class StackChangeTest {
 
     @Test
     void the_log_goes_on_in_a_new_epoch_at_every_member() {
-        Schedule schedule = Schedule.quiet(1, 3).faults(new Schedule.Timed(200, new Fault.ChangeStack("b", OTHER)));
+        Schedule schedule = Schedule.quiet(1, 3).faults(Schedule.at(200, new Fault.ChangeStack("b", OTHER)));
         SimResult result = RingRuns.whole(schedule);
         result.orThrow("");
         for (String name : new String[] {"a", "b", "c"}) {
@@ -45,11 +45,11 @@ class StackChangeTest {
             Schedule schedule = Schedule.quiet(seed, 3).load(new Schedule.Load(3_000, 400, 100_000, 0.1));
             List<Schedule.Timed> changes = new ArrayList<>();
             // A slow member has more to do at once, and one answers so late that the others continue to submit.
-            changes.add(new Schedule.Timed(100, new Fault.Slow("a", 1_000, 2_900)));
-            changes.add(new Schedule.Timed(100, new Fault.Slow("b", 1_000, 2_900)));
+            changes.add(Schedule.at(100, new Fault.Slow("a", 1_000, 2_900)));
+            changes.add(Schedule.at(100, new Fault.Slow("b", 1_000, 2_900)));
             for (int i = 0; i < 12; i++) {
                 ProtocolStack next = new ProtocolStack(i % 2 == 0 ? "quorum" : "ring", Map.of());
-                changes.add(new Schedule.Timed(150 + 100 * i, new Fault.ChangeStack("b", next)));
+                changes.add(Schedule.at(150 + 100 * i, new Fault.ChangeStack("b", next)));
             }
             SimResult result = ClusterSim.run(
                     new ClusterSim.Plan(List.of(new RingFactory(), new QuorumFactory()), List.of(), Map.of()),
@@ -82,11 +82,11 @@ class StackChangeTest {
             // With this seed, every node has both transports.
             Schedule schedule = Schedule.quiet(5, 3)
                     .faults(
-                            new Schedule.Timed(
+                            Schedule.at(
                                     200,
                                     new Fault.ChangeStack(
                                             "b", ProtocolStack.of("ring").over(target))),
-                            new Schedule.Timed(200 + delay, new Fault.ChangeStack("b", OTHER)));
+                            Schedule.at(200 + delay, new Fault.ChangeStack("b", OTHER)));
             List<Application.Process> nodes = new ArrayList<>();
             ClusterSim.runOnce(plan, schedule, Trace.none(), nodes::add).orThrow("delay " + delay);
 

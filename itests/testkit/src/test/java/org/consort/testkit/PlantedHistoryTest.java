@@ -31,7 +31,7 @@ class PlantedHistoryTest {
 
     @BeforeEach
     void record_a_good_run_with_a_joiner() {
-        Schedule schedule = Schedule.quiet(4, 3).faults(new Schedule.Timed(100, new Fault.Join("d")));
+        Schedule schedule = Schedule.quiet(4, 3).faults(Schedule.at(100, new Fault.Join("d")));
         good = ProtocolSim.run(new SequencerFactory(Bug.NONE), schedule).history();
         assertEquals(Optional.empty(), Property.firstViolation(good));
     }

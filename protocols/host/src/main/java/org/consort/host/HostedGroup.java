@@ -320,11 +320,6 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         return callbacks().isCurrentThread();
     }
 
-    /** Completes when this node has left the group. */
-    CompletableFuture<Void> left() {
-        return left;
-    }
-
     // ---- what users call
 
     @Override

@@ -17,7 +17,6 @@ final class DatagramSize {
     static final int HEADER_BYTES = 32;
 
     private static final int LOOPBACK_BYTES = 32 * 1024;
-    private static final int IP_BYTES = 48;
 
     private DatagramSize() {}
 
@@ -59,10 +58,5 @@ final class DatagramSize {
             at += type == HeaderFlyweight.HDR_TYPE_PAD ? HEADER_BYTES : BitUtil.align(claimed, HEADER_BYTES);
         }
         return at == length;
-    }
-
-    /** The size of datagrams for a network whose packets have this size. */
-    static int within(int packetBytes) {
-        return Math.max(MIN_BYTES, (packetBytes - IP_BYTES) / HEADER_BYTES * HEADER_BYTES);
     }
 }

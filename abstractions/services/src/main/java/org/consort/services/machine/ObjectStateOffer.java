@@ -50,10 +50,6 @@ final class ObjectStateOffer {
         return to;
     }
 
-    long fetch() {
-        return fetch;
-    }
-
     boolean isOver() {
         return parts.isEmpty();
     }

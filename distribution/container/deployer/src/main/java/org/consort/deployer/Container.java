@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
+import org.consort.internal.Daemons;
 import org.consort.spi.Blocking;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -61,8 +62,6 @@ record Container(
     }
 
     private static void spawn(Runnable code) {
-        Thread thread = new Thread(code, "consort-late-start");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.start(code, "consort-late-start");
     }
 }

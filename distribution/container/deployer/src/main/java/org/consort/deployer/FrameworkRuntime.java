@@ -15,6 +15,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.consort.Group;
 import org.consort.feature.FeatureDefinition;
+import org.consort.internal.Daemons;
 import org.consort.spi.feature.FeatureRuntime;
 import org.consort.spi.feature.FeatureTask;
 import org.consort.spi.feature.StoredFeatures;
@@ -65,11 +66,12 @@ final class FrameworkRuntime implements FeatureRuntime {
         this.bundles = new FeatureBundles(container.context(), container.hooks(), name, calls);
         this.configurations = new FeatureConfigurations(container.admin(), name);
         this.executor = new ThreadPoolExecutor(
-                0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_QUEUED_TASKS), code -> {
-                    Thread thread = new Thread(code, "consort-features-" + group.name());
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                0,
+                1,
+                10,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(MAX_QUEUED_TASKS),
+                code -> Daemons.create(code, "consort-features-" + group.name()));
     }
 
     /** Continues with the next group of the same name. Its tasks run after those of the previous one. */

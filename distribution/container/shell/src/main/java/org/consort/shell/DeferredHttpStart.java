@@ -7,6 +7,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.consort.Group;
 import org.consort.View;
 import org.consort.commands.NodeServices;
+import org.consort.internal.Daemons;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -49,9 +50,7 @@ public final class DeferredHttpStart {
             @Reference(target = "(consort.start=late)") Runnable lateBundles, @Reference NodeServices node) {
         this.node = node;
         this.lateBundles = lateBundles;
-        Thread thread = new Thread(this::startWhenSettled, "consort-late-start");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.start(this::startWhenSettled, "consort-late-start");
     }
 
     /** Stops waiting. */

@@ -18,6 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
 import org.consort.commands.NodeServices;
+import org.consort.internal.Daemons;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +52,7 @@ final class ShellSocket {
         this.unready = path.resolveSibling("shell.new");
         Files.deleteIfExists(unready);
         server.bind(UnixDomainSocketAddress.of(unready));
-        start(this::accept, "consort-shell");
+        Daemons.start(this::accept, "consort-shell");
     }
 
     /** Closes the socket and all sessions. */
@@ -98,18 +99,12 @@ final class ShellSocket {
             return;
         }
         clients.add(client);
-        start(
+        Daemons.start(
                 () -> {
                     new ShellSession(client, processor, node).run();
                     clients.remove(client);
                 },
                 "consort-shell-session");
-    }
-
-    private static void start(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        thread.start();
     }
 
     /** The path of a socket must be short (about 100 bytes), and the relative path often is. */

@@ -9,6 +9,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.consort.internal.Daemons;
 
 /**
  * Queries groups on a separate thread, with a timeout. So monitoring gets an answer even if a lock is never released, and at most one thread hangs.
@@ -21,16 +22,15 @@ final class Watchdog implements AutoCloseable {
     private static final long TIMEOUT_MILLIS = 2_000;
 
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
-            1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), Watchdog::thread);
+            1,
+            1,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(MAX_WAITING),
+            task -> Daemons.create(task, "consort-watchdog"));
 
     Watchdog() {
         thread.allowCoreThreadTimeOut(true);
-    }
-
-    private static Thread thread(Runnable task) {
-        Thread made = new Thread(task, "consort-watchdog");
-        made.setDaemon(true);
-        return made;
     }
 
     /** Returns the result of a query; empty if there is none within two seconds. */

@@ -34,7 +34,7 @@ class SequencerNodesTest {
             String who = RandomSchedules.name(random.below(drawn.members()));
             ProtocolStack other =
                     new ProtocolStack(SequencerFactory.TYPE, Map.of("window.bytes", "" + random.between(1, 1 << 19)));
-            changes.add(new Schedule.Timed(random.between(0, drawn.load().millis()), new Fault.ChangeStack(who, other)));
+            changes.add(Schedule.at(random.between(0, drawn.load().millis()), new Fault.ChangeStack(who, other)));
         }
         return drawn.withExtraFaults(changes);
     }

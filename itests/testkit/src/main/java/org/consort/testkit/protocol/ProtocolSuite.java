@@ -92,7 +92,7 @@ abstract class ProtocolSuite {
     }
 
     static Schedule.Timed at(long millis, Fault fault) {
-        return new Schedule.Timed(millis, fault);
+        return Schedule.at(millis, fault);
     }
 
     /** A group that submits nothing by itself. */

@@ -80,7 +80,7 @@ public final class CrashPoints {
     private Schedule with(Fault... more) {
         List<Schedule.Timed> faults = new ArrayList<>(base.faults());
         for (Fault fault : more) {
-            faults.add(new Schedule.Timed(fromMillis, fault));
+            faults.add(Schedule.at(fromMillis, fault));
         }
         return base.faults(faults.toArray(new Schedule.Timed[0]));
     }

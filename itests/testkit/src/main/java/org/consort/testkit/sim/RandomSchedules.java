@@ -61,7 +61,7 @@ public final class RandomSchedules {
     }
 
     private void put(long at, Fault fault) {
-        faults.add(new Schedule.Timed(at, fault));
+        faults.add(Schedule.at(at, fault));
     }
 
     private Fault drawFault() {

@@ -7,7 +7,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import org.consort.Delivery;
 import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.View;
@@ -221,10 +220,5 @@ final class RecordingModel implements StateMachine {
             throw new IllegalStateException(tag + " has the wrong sender " + entry.sender());
         }
         return tag;
-    }
-
-    /** Whether an outcome is worth recording: those of the levels outside the log have no place in it. */
-    static boolean isInLog(SubmissionTag tag) {
-        return tag.level() == Delivery.ATOMIC;
     }
 }

@@ -29,6 +29,11 @@ public record Schedule(
     /** A fault and its time, in milliseconds from the start. */
     public record Timed(long atMillis, Fault fault) {}
 
+    /** A fault at this time. */
+    public static Timed at(long millis, Fault fault) {
+        return new Timed(millis, fault);
+    }
+
     /**
      * What every node submits while it is a member.
      *

@@ -24,11 +24,6 @@ public final class Trace {
         return new Trace(lines);
     }
 
-    /** True if lines are kept. */
-    public boolean isOn() {
-        return limit > 0;
-    }
-
     /** Adds a line. The supplier is called only if tracing is on. */
     public void add(long nowNanos, Supplier<String> line) {
         if (limit > 0) {

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.consort.internal.Daemons;
 
 /**
  * An attacker on the network. It forwards TCP connections to another address, and records and optionally changes what
@@ -76,9 +77,7 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     private static void run(Runnable loop) {
-        Thread thread = new Thread(loop, "wiretap");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.start(loop, "wiretap");
     }
 
     private void accept() {

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
+import org.consort.internal.Daemons;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,9 +42,7 @@ public final class UdpProxy implements AutoCloseable {
     }
 
     private static void run(Runnable loop) {
-        Thread thread = new Thread(loop, "datagram-tap");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.start(loop, "datagram-tap");
     }
 
     /** The datagrams that were to be forwarded so far, as they were sent. */

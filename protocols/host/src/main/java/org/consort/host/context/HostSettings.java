@@ -1,7 +1,6 @@
 package org.consort.host.context;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -159,14 +158,14 @@ public record HostSettings(
                 members,
                 found,
                 foundQuorum(settings, group, found),
-                list(settings.text("abstractions", "")),
+                Settings.items(settings.text("abstractions", "")),
                 settings.flag("direct.inline", false),
                 SecuritySettings.of(settings));
     }
 
     /** A group keeps these names for its whole life, so a mistake must be caught before the group is founded. */
     private static List<String> staticMembers(Settings settings, GroupSettings group, View.Policy policy) {
-        List<String> names = list(settings.text("static.members", ""));
+        List<String> names = Settings.items(settings.text("static.members", ""));
         if ((policy == View.Policy.STATIC) == names.isEmpty()) {
             throw new IllegalArgumentException("group " + group.name()
                     + ": set 'static.members' to the names of the members if and only if 'policy' is 'static'");
@@ -286,12 +285,5 @@ public record HostSettings(
                 (int) settings.number("workers", 4, 1, 256),
                 new Limit(MemoryShare.LOG, 4 * KIB, 64 * MIB).unlessSet(settings, "storage.log.bytes", 65_536 * MIB),
                 settings.number("storage.segment.bytes", 16 * MIB, 4 * KIB, 1024 * MIB));
-    }
-
-    private static List<String> list(String text) {
-        return Arrays.stream(text.split(","))
-                .map(String::trim)
-                .filter(word -> !word.isEmpty())
-                .toList();
     }
 }

@@ -1,6 +1,5 @@
 package org.consort.host.log;
 
-import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +17,6 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.log.Reassembler.Partial;
 import org.consort.host.runtime.PrivateDirectory;
-import org.consort.host.transfer.Spool;
 import org.consort.host.transfer.StreamFraming;
 import org.consort.host.wire.ViewCodec;
 import org.consort.spi.ByteReader;
@@ -156,17 +154,6 @@ public final class GroupSnapshot {
     private static void part(OutputStream out, byte[] bytes) throws IOException {
         try (OutputStream part = StreamFraming.to(out)) {
             part.write(bytes);
-        }
-    }
-
-    /**
-     * Restores the models from a snapshot. Transfer executor, while nothing else uses the models.
-     *
-     * @throws IOException if the snapshot is malformed
-     */
-    public static Head restore(Spool spool, StateMachineLookup models) throws IOException {
-        try (InputStream in = new BufferedInputStream(spool.open(), 1 << 16)) {
-            return restore(in, models);
         }
     }
 

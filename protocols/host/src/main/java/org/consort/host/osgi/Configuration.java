@@ -2,7 +2,6 @@ package org.consort.host.osgi;
 
 import java.lang.reflect.Array;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -69,10 +68,7 @@ final class Configuration {
     }
 
     List<String> list(String key) {
-        return Arrays.stream(values.getOrDefault(key, "").split(","))
-                .map(String::trim)
-                .filter(part -> !part.isEmpty())
-                .toList();
+        return Settings.items(values.getOrDefault(key, ""));
     }
 
     /** All entries except those with these keys. */

@@ -1,7 +1,6 @@
 package org.consort.host.osgi;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Dictionary;
 import java.util.Hashtable;
 import java.util.LinkedHashMap;
@@ -22,6 +21,7 @@ import org.consort.View;
 import org.consort.host.ConsortNode;
 import org.consort.host.RejoinPermit;
 import org.consort.spi.Blocking;
+import org.consort.spi.Settings;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.transport.Transport;
 import org.osgi.framework.Bundle;
@@ -160,11 +160,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
     }
 
     private List<String> models() {
-        return Arrays.stream(
-                        settings().settings().getOrDefault("abstractions", "").split(","))
-                .map(String::trim)
-                .filter(name -> !name.isEmpty())
-                .toList();
+        return Settings.items(settings().settings().getOrDefault("abstractions", ""));
     }
 
     @Override

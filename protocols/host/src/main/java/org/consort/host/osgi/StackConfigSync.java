@@ -12,6 +12,7 @@ import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.StackChangeResult;
 import org.consort.host.ConsortNode;
+import org.consort.internal.Daemons;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,11 +49,8 @@ final class StackConfigSync {
     StackConfigSync(GroupSettings configured, StackConfigWriter writer) {
         this.configured = configured;
         this.writer = writer;
-        this.thread = Executors.newSingleThreadExecutor(task -> {
-            Thread made = new Thread(task, "consort-" + configured.name() + "-configuration");
-            made.setDaemon(true);
-            return made;
-        });
+        this.thread = Executors.newSingleThreadExecutor(
+                task -> Daemons.create(task, "consort-" + configured.name() + "-configuration"));
     }
 
     /** The configured settings. */

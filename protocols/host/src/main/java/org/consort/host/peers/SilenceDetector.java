@@ -110,12 +110,6 @@ public final class SilenceDetector {
         return sign != null && nowNanos < sign.graceUntilNanos;
     }
 
-    /** Whether a member is suspected. */
-    public boolean suspects(MemberId member) {
-        Liveness sign = signs.get(member);
-        return sign != null && sign.suspected;
-    }
-
     /** Checks the clock: at every tick, and as soon as possible after a missed one. */
     public void tick(long nowNanos) {
         long late = nowNanos - lastTickNanos - tickNanos;

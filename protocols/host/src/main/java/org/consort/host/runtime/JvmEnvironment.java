@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consort.Registration;
+import org.consort.internal.Daemons;
 import org.consort.spi.Blocking;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,7 +87,7 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
     @Override
     public void runWhenIdle(long delayMillis, Runnable task) {
         try {
-            alarms.schedule(() -> daemon(task, "consort-idle").start(), delayMillis, TimeUnit.MILLISECONDS);
+            alarms.schedule(() -> Daemons.start(task, "consort-idle"), delayMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("an idle task was submitted after the node was closed", e);
         }
@@ -180,13 +181,7 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
     }
 
     private static ThreadFactory named(String name) {
-        return task -> daemon(task, name);
-    }
-
-    private static Thread daemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
+        return task -> Daemons.create(task, name);
     }
 
     /** A task executor over an executor service of the JVM. */

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.consort.ProtocolStack;
 import org.consort.internal.NameSuggestions;
 
 /**
@@ -59,11 +58,6 @@ public record SecurityLevel(Kind kind, String key) {
                 + " is not a security level; use none, authenticated or encrypted. If there are several secrets, add ':'"
                 + " and the name of a secret to the last two; closest match: '"
                 + NameSuggestions.to(kind, known).get(0) + "'");
-    }
-
-    /** The network path that a stack runs on: its transport at its level. */
-    public static String path(ProtocolStack stack) {
-        return path(stack.transport(), stack.security());
     }
 
     /** The network path over a transport at a level. */

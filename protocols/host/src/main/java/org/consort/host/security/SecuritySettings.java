@@ -1,6 +1,5 @@
 package org.consort.host.security;
 
-import java.util.Arrays;
 import java.util.List;
 import org.consort.spi.Settings;
 
@@ -49,8 +48,8 @@ public record SecuritySettings(
                 settings.text("security.keystore", ""),
                 settings.text("security.truststore", ""),
                 settings.text("security.password", ""),
-                list(settings.text("security.members", "")),
-                list(settings.text("security.operators", "")),
+                Settings.items(settings.text("security.members", "")),
+                Settings.items(settings.text("security.operators", "")),
                 settings.flag("security.unprotected", false));
         SecurityLevel.parse(read.level);
         boolean some = !read.keystore.isEmpty() || !read.truststore.isEmpty() || !read.password.isEmpty();
@@ -60,12 +59,5 @@ public record SecuritySettings(
                             + " with the password of both stores)");
         }
         return read;
-    }
-
-    private static List<String> list(String text) {
-        return Arrays.stream(text.split(","))
-                .map(String::trim)
-                .filter(word -> !word.isEmpty())
-                .toList();
     }
 }

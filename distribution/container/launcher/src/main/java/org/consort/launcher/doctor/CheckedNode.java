@@ -3,12 +3,12 @@ package org.consort.launcher.doctor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.consort.launcher.client.EtcFolder;
+import org.consort.spi.Settings;
 
 /**
  * The node that is checked, as its files describe it.
@@ -47,10 +47,7 @@ record CheckedNode(
         }
 
         List<String> seeds() {
-            return Arrays.stream(settings.getOrDefault("seeds", "").split(","))
-                    .map(String::trim)
-                    .filter(seed -> !seed.isEmpty())
-                    .toList();
+            return Settings.items(settings.getOrDefault("seeds", ""));
         }
     }
 

@@ -27,6 +27,7 @@ import org.consort.database.CommitResult;
 import org.consort.database.DatabaseError;
 import org.consort.database.RowEvent;
 import org.consort.database.WatchListener;
+import org.consort.internal.Daemons;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.process.ExitStatus;
@@ -80,11 +81,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         this.incarnation = group.self();
         this.thread = new ScheduledThreadPoolExecutor(
                 1,
-                task -> {
-                    Thread made = new Thread(task, "consort-" + group.name() + "-scheduler");
-                    made.setDaemon(true);
-                    return made;
-                },
+                task -> Daemons.create(task, "consort-" + group.name() + "-scheduler"),
                 new ThreadPoolExecutor.DiscardPolicy());
         var unused = thread.scheduleWithFixedDelay(this::wake, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
         stopBeforeLeaving();

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.consort.internal.Daemons;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobLimits;
 import org.consort.scheduler.JobOutput;
@@ -131,9 +132,6 @@ public final class CommandProcess {
     }
 
     private static Thread start(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        thread.start();
-        return thread;
+        return Daemons.start(task, name);
     }
 }
