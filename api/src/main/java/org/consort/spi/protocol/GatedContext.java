@@ -1,5 +1,7 @@
 package org.consort.spi.protocol;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import org.consort.MemberId;
@@ -178,5 +180,15 @@ public final class GatedContext implements ProtocolContext {
         if (!shut) {
             context.complain(peer, reason);
         }
+    }
+
+    @Override
+    public void wakeUp() {
+        context.wakeUp();
+    }
+
+    @Override
+    public Path createTempDirectory() throws IOException {
+        return context.createTempDirectory();
     }
 }

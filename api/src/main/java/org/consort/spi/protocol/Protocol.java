@@ -1,5 +1,6 @@
 package org.consort.spi.protocol;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,7 @@ import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
 
 /**
- * The deterministic state machine of one member for one group and epoch. Together the machines of a group guarantee:
+ * The state machine of one member for one group and epoch. Together the machines of a group guarantee:
  *
  * <ul>
  *   <li>one gap-free total order of atomic blocks and views, with consecutive indexes;
@@ -27,12 +28,29 @@ import org.consort.spi.Slab;
  * called on the group's thread. Frames from others are not trusted: for an invalid one the protocol throws {@link MalformedException}, and
  * its state must not change.
  *
+ * <p>An adapter for an existing engine may have threads, clocks and files, if its factory says that it is not
+ * {@linkplain ProtocolFactory#isDeterministic deterministic}. The other rules still apply, and no method may wait for the engine.
+ *
  * <p>The host detects failures. It tells the protocol which members to suspect; the protocol must not suspect a member because it is
  * silent.
  */
 public interface Protocol {
 
-    /** Starts the protocol. This is the first call, except for a machine that recovers, see {@link #resume}. */
+    /**
+     * Does the work that is slow or may fail before the group depends on this protocol, such as loading an engine or checking a disk. Only called
+     * if the protocol is not {@linkplain ProtocolFactory#isDeterministic deterministic}: before a member agrees to switch to it, and before a
+     * joiner asks to be admitted. The host repeats the call until it returns true, for at most 20 seconds.
+     *
+     * <p>A prepared instance may be closed without being started. An instance may also be started without this call, for example at a founder.
+     *
+     * @return false while another thread does the work; call {@link ProtocolContext#wakeUp} when it has finished
+     * @throws IOException if this node can't run the protocol. The switch or the join is refused with the message, and the group continues
+     */
+    default boolean prepare() throws IOException {
+        return true;
+    }
+
+    /** Starts the protocol. This is the first call, except for {@link #prepare} and for a machine that recovers, see {@link #resume}. */
     void start(EpochStart start, long nowNanos);
 
     /** True if {@link #submit} accepts another block now; false when the window is full. */

@@ -1,5 +1,7 @@
 package org.consort.spi.protocol;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import org.consort.MemberId;
@@ -9,8 +11,8 @@ import org.consort.spi.MemoryShare;
 import org.consort.spi.transport.Channel;
 
 /**
- * The only way for a {@link Protocol} to act. Implemented by the host. All calls are on the group's thread, and the host never calls a method of the
- * protocol from within one.
+ * The only way for a {@link Protocol} to act. Implemented by the host. Calls are on the group's thread unless a method says otherwise. The host never calls a
+ * method of the protocol from within one.
  */
 public interface ProtocolContext {
 
@@ -153,5 +155,25 @@ public interface ProtocolContext {
      */
     default void resumed(View view) {
         throw new IllegalStateException("this protocol was not resumed");
+    }
+
+    /**
+     * Asks for a call of {@link Protocol#burstEnd}, or of {@link Protocol#prepare} before the start. Any thread may call this at any time, even
+     * after {@link Protocol#close}. It never blocks, and several requests may share one call. Only for a protocol that is not
+     * {@linkplain ProtocolFactory#isDeterministic deterministic}.
+     */
+    default void wakeUp() {
+        throw new IllegalStateException("a deterministic protocol has no threads");
+    }
+
+    /**
+     * Creates an empty directory in the node's data directory, which other users can't read. The protocol deletes it when it no longer needs
+     * it. If the process dies first, the node deletes it at its next start. Any thread may call this, and it may block. Only for a protocol that is
+     * not {@linkplain ProtocolFactory#isDeterministic deterministic}.
+     *
+     * @throws IOException if the data directory is not writable
+     */
+    default Path createTempDirectory() throws IOException {
+        throw new IllegalStateException("a deterministic protocol has no files");
     }
 }

@@ -42,9 +42,17 @@ public interface ProtocolFactory {
     }
 
     /**
+     * False for an adapter whose engine has its own threads, clocks or files. The host then {@linkplain Protocol#prepare prepares} its instances,
+     * and creates none to warm up the JVM. The test kit runs them in real time, so a failure can't be replayed from a seed.
+     */
+    default boolean isDeterministic() {
+        return true;
+    }
+
+    /**
      * Creates the protocol of one member for one epoch.
      *
-     * <p>The host also creates instances to warm up the JVM. They have the default settings and invented members, and run on another
+     * <p>The host also creates deterministic instances to warm up the JVM. They have the default settings and invented members, and run on another
      * thread at the same time as the real ones. So instances must share no mutable state, and must have no effects except through their
      * {@code context}.
      *

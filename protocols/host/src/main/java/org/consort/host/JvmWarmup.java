@@ -1,5 +1,7 @@
 package org.consort.host;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
@@ -104,7 +106,10 @@ final class JvmWarmup {
     static void load(ProtocolFactory factory, Environment environment) {
         environment.runWhenIdle(0, () -> {
             try {
-                if (RUNS.get(InstalledProtocol.unwrap(factory).getClass()).get() == 0) {
+                if (factory.isDeterministic()
+                        && RUNS.get(InstalledProtocol.unwrap(factory).getClass())
+                                        .get()
+                                == 0) {
                     new JvmWarmup(factory).run();
                 }
             } catch (RuntimeException | LinkageError e) {
@@ -133,7 +138,7 @@ final class JvmWarmup {
     /** Warms up a protocol for a moment. Returns false if that was done often enough. A failure here only costs time later. */
     static boolean of(ProtocolFactory factory) {
         int runs = RUNS.get(InstalledProtocol.unwrap(factory).getClass()).getAndIncrement();
-        if (runs >= TIMES) {
+        if (runs >= TIMES || !factory.isDeterministic()) {
             return false;
         }
         long end = System.nanoTime() + (runs == 0 ? FIRST_NANOS : INTERVAL_NANOS);
@@ -274,7 +279,11 @@ final class JvmWarmup {
 
         /** All members end their epoch at the same index: nothing is in flight. */
         void change() {
-            epochs.prepare(stack, view);
+            try {
+                epochs.prepare(stack, view, now);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
             epochs.end();
             epochs.advance(stack, view, lastIndex, now);
         }

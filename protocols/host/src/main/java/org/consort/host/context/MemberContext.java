@@ -155,6 +155,15 @@ public final class MemberContext {
         }
     }
 
+    /** Has the group's thread run a duty cycle soon. Any thread. */
+    public void wakeUp() {
+        try {
+            executor.wake();
+        } catch (RejectedExecutionException e) {
+            LOG.debug("group={} a protocol asked for a turn after the transport was closed", name(), e);
+        }
+    }
+
     /** Runs a task. If it throws, this member fails and logs an error, and the thread continues. */
     public void guarded(String what, Runnable task) {
         try {

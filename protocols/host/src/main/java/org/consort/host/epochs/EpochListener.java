@@ -1,5 +1,7 @@
 package org.consort.host.epochs;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -69,5 +71,13 @@ public interface EpochListener {
      */
     default Optional<EpochLog> openLog(ResolvedStack stack, Protocol machine, boolean continues) {
         return Optional.empty();
+    }
+
+    /** See {@link ProtocolContext#wakeUp}. Any thread. */
+    default void wakeUp() {}
+
+    /** See {@link ProtocolContext#createTempDirectory}. Any thread. */
+    default Path createTempDirectory() throws IOException {
+        throw new IOException("this member has no data directory");
     }
 }

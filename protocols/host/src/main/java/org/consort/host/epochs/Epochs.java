@@ -1,5 +1,7 @@
 package org.consort.host.epochs;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -7,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.consort.MemberId;
 import org.consort.View;
@@ -184,7 +187,19 @@ public final class Epochs {
         public long sync() {
             return EpochLog.of(epochLog).sync();
         }
+
+        @Override
+        public void wakeUp() {
+            listener.wakeUp();
+        }
+
+        @Override
+        public Path createTempDirectory() throws IOException {
+            return listener.createTempDirectory();
+        }
     }
+
+    private static final int PREPARE_SECONDS = 20;
 
     private final MemberId self;
     private final EpochListener listener;
@@ -197,6 +212,7 @@ public final class Epochs {
 
     private @Nullable Epoch current;
     private @Nullable Epoch prepared;
+    private long prepareDeadlineNanos;
     private VoterSet voters = VoterSet.NONE;
 
     public Epochs(MemberId self, EpochListener listener, ProtocolGuard guard) {
@@ -220,6 +236,7 @@ public final class Epochs {
 
     /** Starts this member's first machine. */
     public void begin(ResolvedStack stack, EpochStart epochStart, long nowNanos) {
+        dropPrepared();
         Epoch first = newEpoch(stack, epochStart.epoch(), epochStart.view());
         current = first;
         start(first, epochStart, false, nowNanos);
@@ -241,12 +258,26 @@ public final class Epochs {
         return new Epoch(number, ordinalIn(view), stack);
     }
 
-    /** Creates the machine of the next epoch, idle: any failure then occurs before anything has changed. */
-    public void prepare(ResolvedStack stack, View view) {
-        dropPrepared();
-        Epoch next = newEpoch(stack, current().number + 1, view);
-        next.machine = guard.prepare(stack.factory(), stack.settings(), self, next);
-        prepared = next;
+    /**
+     * Creates the machine of the next epoch, idle: any failure then occurs before anything has changed.
+     *
+     * @return false if the machine is not {@linkplain Protocol#prepare ready} yet; call again with the same stack
+     * @throws IOException if it never will be
+     */
+    public boolean prepare(ResolvedStack stack, View view, long nowNanos) throws IOException {
+        Epoch next = prepared;
+        if (next == null || !next.stack.equals(stack)) {
+            dropPrepared();
+            next = newEpoch(stack, number() + 1, view);
+            next.machine = guard.prepare(stack.factory(), stack.settings(), self, next);
+            prepared = next;
+            prepareDeadlineNanos = nowNanos + TimeUnit.SECONDS.toNanos(PREPARE_SECONDS);
+        }
+        boolean isReady = stack.factory().isDeterministic() || next.machine().prepare();
+        if (!isReady && nowNanos >= prepareDeadlineNanos) {
+            throw new IOException("it was not ready within " + PREPARE_SECONDS + " s");
+        }
+        return isReady;
     }
 
     /** The stack of the prepared machine, whose bundle may already be stopping. */

@@ -312,7 +312,7 @@ public final class Joiner {
 
     /** This node has caught up. Returns true if it may ask to be admitted: the members would learn of its crash from now on. */
     boolean prepareAdmission() {
-        if (!crashReports.isPrepared(() -> tick(context.now()))) {
+        if (!membership.prepareProtocol() || !crashReports.isPrepared(() -> tick(context.now()))) {
             return false;
         }
         membership.caughtUp();

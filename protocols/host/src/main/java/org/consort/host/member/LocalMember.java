@@ -1,6 +1,8 @@
 package org.consort.host.member;
 
+import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -932,6 +934,16 @@ public final class LocalMember {
         @Override
         public void complain(MemberId peer, String why) {
             detector.complain(peer, why, context.now());
+        }
+
+        @Override
+        public void wakeUp() {
+            context.wakeUp();
+        }
+
+        @Override
+        public Path createTempDirectory() throws IOException {
+            return context.environment().dataDirectory().createTempDirectory();
         }
 
         @Override

@@ -15,6 +15,7 @@ import org.consort.host.context.MembershipListener.Arrival;
 import org.consort.host.context.MembershipListener.Cause;
 import org.consort.host.epochs.Epochs;
 import org.consort.host.log.LogApplier;
+import org.consort.host.modules.InstalledProtocol;
 import org.consort.host.modules.ResolvedStack;
 import org.consort.host.network.EarlyFrames;
 import org.consort.host.peers.Peer;
@@ -32,6 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Membership {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+    private static final long PREPARE_RETRY_NANOS = 5_000_000_000L;
 
     private final MemberContext context;
     private final GroupState state;
@@ -41,6 +43,7 @@ public final class Membership {
     private final Peers peers;
     private final SubmissionQueue submissions;
     private final List<MembershipListener> listeners = new ArrayList<>();
+    private long prepareAgainNanos = Long.MIN_VALUE;
 
     public Membership(
             MemberContext context,
@@ -88,6 +91,22 @@ public final class Membership {
         applier.levels().found(applier.models().versions());
         applier.begin(view, index);
         start(view, 1, Arrival.FOUNDED);
+    }
+
+    /** Returns true once a joiner is known to be able to run the group's protocol. After a failure it tells the user why, and tries again later. */
+    public boolean prepareProtocol() {
+        ResolvedStack stack = state.stack();
+        try {
+            return stack.factory().isDeterministic()
+                    || context.now() >= prepareAgainNanos && epochs.prepare(stack, state.view(), context.now());
+        } catch (Exception | Error e) {
+            String why = InstalledProtocol.describeFailure(stack.factory(), e);
+            LOG.error("CONSORT-H123 group={} this node can't join: {}", context.name(), why);
+            context.explain(why);
+            epochs.dropPrepared();
+            prepareAgainNanos = context.now() + PREPARE_RETRY_NANOS;
+            return false;
+        }
     }
 
     /** This node has caught up with the log, and asks to be admitted. */

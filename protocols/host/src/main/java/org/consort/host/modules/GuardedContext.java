@@ -1,5 +1,7 @@
 package org.consort.host.modules;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import org.consort.MemberId;
@@ -157,5 +159,17 @@ record GuardedContext(ProtocolContext host, ProtocolFactory factory, ProtocolGua
     @Override
     public void resumed(View view) {
         run(() -> host.resumed(view));
+    }
+
+    // Any thread may call these two, so they must not touch the guard.
+
+    @Override
+    public void wakeUp() {
+        host.wakeUp();
+    }
+
+    @Override
+    public Path createTempDirectory() throws IOException {
+        return host.createTempDirectory();
     }
 }

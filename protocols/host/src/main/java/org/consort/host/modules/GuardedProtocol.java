@@ -1,5 +1,6 @@
 package org.consort.host.modules;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -84,6 +85,17 @@ public final class GuardedProtocol implements Protocol {
         } catch (Exception | Error e) {
             report(e);
             throw e;
+        } finally {
+            guard.exit();
+        }
+    }
+
+    /** An exception does not count as a failure, because the member does not depend on the protocol yet. */
+    @Override
+    public boolean prepare() throws IOException {
+        guard.enter(factory);
+        try {
+            return protocol.prepare();
         } finally {
             guard.exit();
         }

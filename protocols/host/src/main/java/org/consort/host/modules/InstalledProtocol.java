@@ -1,5 +1,6 @@
 package org.consort.host.modules;
 
+import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,6 +19,7 @@ public final class InstalledProtocol implements ProtocolFactory {
     private final String origin;
     private final String type;
     private final WireVersion wire;
+    private final boolean isDeterministic;
     private final Map<Map<String, String>, Boolean> durability = new ConcurrentHashMap<>();
 
     /** @param origin its bundle or class, for operators */
@@ -26,6 +28,7 @@ public final class InstalledProtocol implements ProtocolFactory {
         this.origin = origin;
         this.type = Objects.requireNonNull(factory.type(), "type");
         this.wire = Objects.requireNonNull(factory.wire(), "wire");
+        this.isDeterministic = factory.isDeterministic();
     }
 
     /** Names a protocol and its origin, for operators. */
@@ -34,6 +37,11 @@ public final class InstalledProtocol implements ProtocolFactory {
                 ? installed.origin
                 : "class " + factory.getClass().getName();
         return "protocol '" + factory.type() + "' (" + origin + ")";
+    }
+
+    /** Says why an instance could not be created or {@linkplain Protocol#prepare prepared}, for operators. */
+    public static String describeFailure(ProtocolFactory factory, Throwable e) {
+        return describe(factory) + " can't be created: " + (e.getClass() == IOException.class ? e.getMessage() : e);
     }
 
     /** The factory as its module provides it. */
@@ -65,6 +73,11 @@ public final class InstalledProtocol implements ProtocolFactory {
             durability.put(settings.values(), known);
         }
         return known;
+    }
+
+    @Override
+    public boolean isDeterministic() {
+        return isDeterministic;
     }
 
     @Override

@@ -1,16 +1,29 @@
 package org.consort.host.runtime;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.consort.internal.FileTrees;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The directory for a node's files. Durable logs reserve the space that they need to grow, and spools and divergence logs use only the rest. All groups of
  * the node share one instance. Any thread.
  */
 public final class DataDirectory {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+
+    /** The ID and the start time of the process that has created it, and a random number. */
+    private static final Pattern TEMP_DIRECTORY = Pattern.compile("tmp-(\\d{1,18})-\\d+-\\d+");
 
     private final Path path;
     private final LongSupplier freeBytes;
@@ -59,5 +72,43 @@ public final class DataDirectory {
             throw new IOException("not enough space in " + path + ": " + (reserved >> 10)
                     + " KiB must stay free for the log. Free some space, or lower storage.log.bytes");
         }
+    }
+
+    /** See {@link org.consort.spi.protocol.ProtocolContext#createTempDirectory}. */
+    public Path createTempDirectory() throws IOException {
+        try {
+            PrivateDirectory.create(path);
+            return Files.createTempDirectory(path, ownPrefix());
+        } catch (IOException e) {
+            throw new IOException("can't create a directory in " + path + " (" + e + "). Make it writable", e);
+        }
+    }
+
+    /** Deletes the temporary directories of processes that have ended. Without {@code consort.data}, nodes of the same name share this directory. */
+    void deleteStaleTempDirectories() {
+        for (String name : Objects.requireNonNullElse(path.toFile().list(), new String[0])) {
+            Matcher parts = TEMP_DIRECTORY.matcher(name);
+            if (parts.matches() && !name.startsWith(ownPrefix()) && !isOtherProcess(Long.parseLong(parts.group(1)))) {
+                try {
+                    FileTrees.delete(path.resolve(name));
+                } catch (IOException e) {
+                    LOG.warn(
+                            "CONSORT-H122 {} is no longer needed, but can't be deleted: {}",
+                            path.resolve(name),
+                            e.toString());
+                }
+            }
+        }
+    }
+
+    /** In a container, each process may have the ID of the one before, so the start time is needed too. */
+    private static String ownPrefix() {
+        ProcessHandle self = ProcessHandle.current();
+        return "tmp-" + self.pid() + "-"
+                + self.info().startInstant().orElse(Instant.EPOCH).toEpochMilli() + "-";
+    }
+
+    private static boolean isOtherProcess(long pid) {
+        return pid != ProcessHandle.current().pid() && ProcessHandle.of(pid).isPresent();
     }
 }

@@ -53,6 +53,7 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
     public JvmEnvironment(String nodeName, Path dataDirectory, boolean keepsFiles, CrashReporter crashReporter) {
         this.crashReporter = crashReporter;
         this.dataDirectory = new DataDirectory(dataDirectory);
+        this.dataDirectory.deleteStaleTempDirectories();
         this.keepsFiles = keepsFiles;
         this.alarms = Executors.newSingleThreadScheduledExecutor(named("consort-" + nodeName + "-alarms"));
         crashReporter.nodeOpened();

@@ -30,6 +30,7 @@ import org.consort.host.peers.NetworkPaths;
 import org.consort.host.peers.SilenceDetector;
 import org.consort.host.security.GroupSecurity;
 import org.consort.host.security.SecurityLevel;
+import org.consort.host.stack.TransportMigration.Readiness;
 import org.consort.host.state.GroupState;
 import org.consort.host.submission.SubmissionQueue;
 import org.consort.host.wire.Entries;
@@ -252,23 +253,29 @@ public final class StackChange implements MembershipListener {
         migration.begin(proposal.token(), proposal.stack().transport());
     }
 
-    /** Answers once it is known whether this member can run the proposed stack. Over the current transport, that is known immediately. */
+    /** Answers once it is known whether this member can run the proposed stack. */
     private void answerIfReady() {
         if (answerDueInView == 0 || vote.pending().isEmpty() || context.phase() != Phase.MEMBER) {
             return;
         }
         StackEntry.Proposal proposal = vote.pending().get();
-        Optional<TransportMigration.Readiness> readiness = outdated(proposal)
-                .map(TransportMigration.Readiness::refused)
+        Optional<Readiness> readiness = outdated(proposal)
+                .map(Readiness::refused)
                 .or(() -> migration.readiness(state.view(), vote.endpoints()));
         if (readiness.isPresent()) {
-            answerDueInView = 0;
-            Optional<String> clash = readiness.get().refusal().or(() -> unauthorized(vote.origin(), proposal.again()));
-            if (clash.isEmpty()) {
-                clash = prepare(proposal.stack(), state.view());
-            }
-            unsent = new StackEntry.Answer(proposal.token(), state.view().number(), clash.isEmpty(), clash.orElse(""));
+            readiness
+                    .get()
+                    .refusal()
+                    .or(() -> unauthorized(vote.origin(), proposal.again()))
+                    .map(Readiness::refused)
+                    .or(() -> prepare(proposal.stack(), state.view()))
+                    .ifPresent(known -> queueAnswer(proposal, known.refusal()));
         }
+    }
+
+    private void queueAnswer(StackEntry.Proposal proposal, Optional<String> refusal) {
+        answerDueInView = 0;
+        unsent = new StackEntry.Answer(proposal.token(), state.view().number(), refusal.isEmpty(), refusal.orElse(""));
     }
 
     /**
@@ -292,21 +299,20 @@ public final class StackChange implements MembershipListener {
         return again || security.mayChange(by) ? Optional.empty() : Optional.of(security.onlyOperators(by));
     }
 
-    /** Creates the machine of the next epoch, idle. Returns the reason if this member could not run it. */
-    private Optional<String> prepare(ProtocolStack wanted, View view) {
-        epochs.dropPrepared();
+    /** Creates the machine of the next epoch, idle. Empty while it is not known whether this member can run it. */
+    private Optional<Readiness> prepare(ProtocolStack wanted, View view) {
         Optional<String> clash = state.refusal(wanted, view);
         if (clash.isPresent()) {
-            return clash;
+            return clash.map(Readiness::refused);
         }
-        ResolvedStack stack = state.stackOf(wanted, paths.at(wanted.transport()).orElseThrow())
+        ResolvedStack stack = epochs.prepared()
+                .or(() -> state.stackOf(wanted, paths.at(wanted.transport()).orElseThrow()))
                 .orElseThrow();
         try {
-            epochs.prepare(stack, view);
-            return Optional.empty();
+            return epochs.prepare(stack, view, context.now()) ? Optional.of(Readiness.READY) : Optional.empty();
         } catch (Exception | Error e) {
             LOG.error("CONSORT-H108 group={} stack=\"{}\" can't be created on this node", context.name(), wanted, e);
-            return Optional.of(InstalledProtocol.describe(stack.factory()) + " can't be created: " + e);
+            return Optional.of(Readiness.refused(InstalledProtocol.describeFailure(stack.factory(), e)));
         }
     }
 
