@@ -1,5 +1,11 @@
 package org.consort.testkit.protocol;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,11 +25,13 @@ import org.consort.spi.protocol.Tally;
 import org.consort.spi.transport.Channel.Offer;
 import org.consort.testkit.sim.SentFrame;
 import org.consort.testkit.sim.SlabLedger;
+import org.consort.testkit.sim.VirtualClock;
 
 /** One machine alone: the other members of its view are silent. Each block's first 8 bytes are its number. */
 final class LoneMachine implements ProtocolContext {
 
     private static final long MILLI = 1_000_000;
+    private static final int WAIT_MILLIS = 20_000;
 
     private final SlabLedger slabs = new SlabLedger();
     private final Frame frame = new Frame();
@@ -34,6 +42,7 @@ final class LoneMachine implements ProtocolContext {
     private long now = MILLI;
     private long next = 1;
     private final int last;
+    private final VirtualClock clock = new VirtualClock(Long.MAX_VALUE);
 
     LoneMachine(ProtocolFactory factory, int members) {
         this(factory, members, List.of());
@@ -48,11 +57,27 @@ final class LoneMachine implements ProtocolContext {
         this.last = last;
         view = view(members);
         machine = factory.create(new Settings("protocol", Map.of()), peer(0), this);
+        if (!factory.isDeterministic()) {
+            clock.followRealTime();
+            prepare();
+        }
         List<Block> blocks = new ArrayList<>();
         pending.forEach(level -> blocks.add(block(30, level)));
         machine.start(new EpochStart(1, view, 2, blocks), now);
         blocks.forEach(block -> block.slab().release());
         machine.burstEnd(now);
+    }
+
+    private void prepare() {
+        try {
+            for (int i = 0; !machine.prepare(); i++) {
+                assertTrue(i < WAIT_MILLIS, "the protocol is not prepared in time");
+                now += MILLI;
+                clock.runUntil(now);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     static View view(int members) {
@@ -85,6 +110,7 @@ final class LoneMachine implements ProtocolContext {
 
     void run(long millis) {
         for (long end = now + millis * MILLI; now < end; now += MILLI) {
+            clock.runUntil(now);
             if (machine.nextDeadlineNanos() <= now) {
                 machine.deadline(now);
             }
@@ -93,7 +119,7 @@ final class LoneMachine implements ProtocolContext {
     }
 
     void runUntilDelivered(int count) {
-        for (int i = 0; i < 2_000 && numbers.size() < count; i++) {
+        for (int i = 0; i < WAIT_MILLIS && numbers.size() < count; i++) {
             run(1);
         }
     }
@@ -156,4 +182,13 @@ final class LoneMachine implements ProtocolContext {
 
     @Override
     public void complain(MemberId peer, String why) {}
+
+    /** A burst ends every millisecond anyway. */
+    @Override
+    public void wakeUp() {}
+
+    @Override
+    public Path createTempDirectory() throws IOException {
+        return Files.createTempDirectory("consort-protocol");
+    }
 }

@@ -69,14 +69,18 @@ abstract class MachineClauses extends ProtocolSuite {
             run(sim, 500);
             sim.submit(sender, Delivery.ATOMIC);
             // Without faults a hop takes at most 2 ms; about 2n hops are allowed, doubled as a margin.
-            run(sim, 2 * 3 * 2 * 2);
-            assertEquals(3, sim.history().all(Event.Delivered.class).size(), "delivered in 24 ms, from " + sender);
+            expectWithin(
+                    sim,
+                    2 * 3 * 2 * 2,
+                    "three deliveries from " + sender,
+                    () -> sim.history().all(Event.Delivered.class).size() == 3);
             pass(sim);
         }
     }
 
     @Test
     protected void the_same_schedule_gives_the_same_run() {
+        skipInRealTime("runs can't be repeated");
         SimResult first = pass(Schedule.quiet(5, 5));
         SimResult second = pass(Schedule.quiet(5, 5));
         assertEquals(first.history().events(), second.history().events());

@@ -11,11 +11,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.consort.Delivery;
+import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Settings;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.ProtocolSim;
+import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
@@ -43,8 +45,7 @@ abstract class MembershipClauses extends MachineClauses {
         ProtocolSim sim = started(silent(1, 3));
         run(sim, 5_000);
         sim.inject(new Fault.Join("d"));
-        run(sim, 1_000);
-        assertEquals(4, sim.view("a").orElseThrow().size());
+        expectViewWithin(sim, 1_000, "a", 4);
         for (String member : List.of("a", "b", "c", "d")) {
             assertEquals(List.of(), sim.stalls(member), member);
         }
@@ -71,7 +72,7 @@ abstract class MembershipClauses extends MachineClauses {
     @Test
     protected void one_that_leaves_a_group_of_two_is_sure_that_the_other_goes_on() {
         for (String leaver : List.of("a", "b")) {
-            for (int seed = 40; seed < 50; seed++) {
+            for (int seed = 40; seed < (isRealTime() ? 42 : 50); seed++) {
                 SimResult result = pass(Schedule.quiet(seed, 2).faults(at(100, new Fault.Leave(leaver))));
                 String other = leaver.equals("b") ? "a" : "b";
                 assertEquals(1, lastView(result, other).orElseThrow().size());
@@ -92,6 +93,7 @@ abstract class MembershipClauses extends MachineClauses {
 
     @Test
     protected void evidence_of_a_crash_needs_no_timeout() {
+        skipInRealTime("time limits depend on the machine");
         ProtocolSim sim = started(Schedule.quiet(4, 3));
         run(sim, 100);
         sim.inject(new Fault.Crash("a", true, -1));
@@ -101,19 +103,50 @@ abstract class MembershipClauses extends MachineClauses {
     }
 
     @Test
-    protected void crashes_one_by_one_leave_a_single_survivor_that_serves() {
+    protected void crashes_one_by_one_leave_the_fewest_survivors_serving() {
         for (List<String> order : List.of(List.of("a", "b", "c", "d"), List.of("e", "d", "c", "b"))) {
             ProtocolSim sim = started(Schedule.quiet(5, 5).load(new Schedule.Load(3_000, 20_000, 100, 1)));
-            for (String victim : order) {
-                run(sim, 600);
-                sim.inject(new Fault.Crash(victim, true, -1));
-            }
-            run(sim, 600);
             String survivor = order.contains("e") ? "a" : "e";
-            assertEquals(1, sim.view(survivor).orElseThrow().size());
+            run(sim, 600);
+            for (int left = 4; left >= fewestSurvivors(); left--) {
+                sim.inject(new Fault.Crash(order.get(4 - left), true, -1));
+                expectViewWithin(sim, 600, survivor, left);
+            }
             sim.submit(survivor, Delivery.ATOMIC);
             pass(sim);
         }
+    }
+
+    /** The smallest group that crashes may leave, one after the other. It is 2 for a protocol that always needs a majority. */
+    protected int fewestSurvivors() {
+        return 1;
+    }
+
+    @Test
+    protected void blocks_that_only_a_minority_holds_are_not_delivered() {
+        ProtocolSim sim = started(Schedule.quiet(14, 3).load(new Schedule.Load(FOREVER, 10_000, 100, 1)));
+        expectWithin(sim, 200, "deliveries", () -> deliveries(sim, "a") > 10);
+        String leader = sim.machine("a")
+                .leader(sim.view("a").orElseThrow())
+                .map(MemberId::name)
+                .orElse("a");
+        sim.inject(new Fault.Split(Set.of(leader), FOREVER));
+        expectViewWithin(sim, 1_500, leader.equals("b") ? "c" : "b", 2);
+        pass(sim);
+    }
+
+    @Test
+    protected void blocks_that_are_sent_again_over_a_new_link_are_delivered_once() {
+        ProtocolSim sim = started(Schedule.quiet(15, 3).load(new Schedule.Load(FOREVER, 5_000, 100, 1)));
+        expectWithin(sim, 200, "deliveries", () -> deliveries(sim, "a") > 10);
+        for (int i = 0; i < 12; i++) {
+            String from = RandomSchedules.name(i % 3);
+            String to = RandomSchedules.name((i + 1) % 3);
+            sim.inject(new Fault.Break(from, to));
+            sim.inject(new Fault.Break(to, from));
+            run(sim, 100);
+        }
+        pass(sim);
     }
 
     @Test
@@ -121,7 +154,7 @@ abstract class MembershipClauses extends MachineClauses {
         ProtocolSim sim = started(Schedule.quiet(6, 5).load(new Schedule.Load(4_000, 20_000, 100, 1)));
         run(sim, 200);
         sim.inject(new Fault.Split(Set.of("a", "b"), FOREVER));
-        run(sim, 1_500);
+        expectViewWithin(sim, 1_500, "c", 3);
         long before = deliveries(sim, "a");
         run(sim, 1_000);
         assertEquals(before, deliveries(sim, "a"), "deliveries in the minority");
@@ -133,7 +166,7 @@ abstract class MembershipClauses extends MachineClauses {
     /** Each side suspects the other for a while after the network heals: that must not leave the state with a few members. */
     @Test
     protected void a_partition_that_heals_leaves_no_view_of_a_few() {
-        for (int seed = 1; seed <= Seeds.scaled(10); seed++) {
+        for (int seed = 1; seed <= (isRealTime() ? 1 : Seeds.scaled(10)); seed++) {
             pass(Schedule.quiet(seed, 4)
                     .load(new Schedule.Load(9_000, 20_000, 100, 1))
                     .faults(at(200, new Fault.Split(Set.of("a", "b"), 5_000))));
@@ -191,11 +224,11 @@ abstract class MembershipClauses extends MachineClauses {
      */
     @Test
     protected void a_majority_of_the_living_is_not_enough_when_the_dead_may_have_formed_a_view_with_another() {
+        skipInRealTime("its faults must follow each other at exact times");
         ProtocolSim sim = started(Schedule.quiet(13, 5).load(new Schedule.Load(4_000, 20_000, 100, 1)));
         run(sim, 200);
         sim.inject(new Fault.Split(Set.of("d", "e"), 1_000));
-        run(sim, 900);
-        assertEquals(3, sim.view("c").orElseThrow().size());
+        expectViewWithin(sim, 900, "c", 3);
         for (String other : List.of("d", "e")) {
             sim.inject(new Fault.Cut("c", other, 2_000));
             sim.inject(new Fault.Cut(other, "c", 2_000));
@@ -208,11 +241,14 @@ abstract class MembershipClauses extends MachineClauses {
 
     @Test
     protected void under_a_static_policy_only_a_majority_of_the_configured_goes_on() {
+        if (!policies().contains(View.Policy.STATIC)) {
+            refuses(View.Policy.STATIC);
+            return;
+        }
         ProtocolSim sim = started(Schedule.quiet(10, 3).policy(View.Policy.STATIC));
         run(sim, 100);
         sim.inject(new Fault.Crash("b", true, -1));
-        run(sim, 600);
-        assertEquals(2, sim.view("a").orElseThrow().size());
+        expectViewWithin(sim, 600, "a", 2);
         sim.inject(new Fault.Crash("c", true, -1));
         run(sim, 1_000);
         assertEquals(2, sim.view("a").orElseThrow().size(), "one of three forms no view");

@@ -29,6 +29,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>System properties: {@code consort.scale} multiplies the 300 fixed and 100 fresh {@linkplain Seeds seeds}; below 1, it also selects that
  * share of the crash points. {@code consort.seed} is one seed to replay. {@code golden.update=true} rewrites the transcripts.
  * The test with fresh seeds has the JUnit tag {@code full}.
+ *
+ * <p>A protocol that is not {@linkplain org.consort.spi.protocol.ProtocolFactory#isDeterministic deterministic} runs in real time, with the same
+ * faults and checkers, but with 12 fixed and 4 fresh seeds. The suite skips the tests that need virtual time, and prints them with the reasons.
  */
 public abstract class ProtocolContract extends MembershipClauses {
 
@@ -45,8 +48,8 @@ public abstract class ProtocolContract extends MembershipClauses {
         return schedule.settings(settings(new SeededRandom(seed + 1), schedule.members(), schedule.policy()));
     }
 
-    static Stream<Seeds.Chunk> chunks() {
-        return Seeds.chunks(300);
+    Stream<Seeds.Chunk> chunks() {
+        return isRealTime() ? Seeds.fixed(12).mapToObj(seed -> new Seeds.Chunk(seed, seed)) : Seeds.chunks(300);
     }
 
     @ParameterizedTest
@@ -58,7 +61,7 @@ public abstract class ProtocolContract extends MembershipClauses {
     @Test
     @Tag("full")
     protected void fresh_seeds_have_no_violation() {
-        Seeds.fresh(getClass().getSimpleName(), 100).forEach(this::passSeed);
+        Seeds.fresh(getClass().getSimpleName(), isRealTime() ? 4 : 100).forEach(this::passSeed);
     }
 
     private void passSeed(long seed) {
@@ -105,6 +108,7 @@ public abstract class ProtocolContract extends MembershipClauses {
 
     @Test
     protected void the_transcripts_are_those_that_were_reviewed() {
+        skipInRealTime("runs can't be repeated");
         Golden golden = new Golden(goldenFolder());
         golden.check("three-submit", transcript(silent(31, 3), List.of()));
         golden.check("oldest-dies", transcript(silent(32, 3), List.of(new Fault.Crash("a", true, -1))));
@@ -119,6 +123,7 @@ public abstract class ProtocolContract extends MembershipClauses {
     }
 
     private CrashPoints crashPoints(Schedule base, Fault trigger) {
+        skipInRealTime("each run sends other frames, so its crash points can't be listed");
         return new CrashPoints(factory(), base.faults(at(60, trigger)), 60, 120);
     }
 

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BooleanSupplier;
 import org.consort.View;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.testkit.check.Event;
@@ -18,6 +20,9 @@ import org.consort.testkit.sim.SurvivalPolicy;
 import org.consort.testkit.sim.TestedProtocol;
 import org.consort.testkit.sim.Trace;
 import org.consort.testkit.sim.VirtualClock;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
 
@@ -27,7 +32,13 @@ abstract class ProtocolSuite {
     private static final String IN_A_REACTOR =
             " (one module of several: with -pl MODULE -am -Dsurefire.failIfNoSpecifiedTests=false)";
 
-    private String running = "";
+    /** How much longer a run in real time may take to reach a state: the machine may be busy. */
+    private static final long REAL_TIME_SLACK_NANOS = 20_000 * VirtualClock.MILLI;
+
+    /** Tests in real time mostly wait, so JUnit may be set up to run several at once. */
+    private final ThreadLocal<String> running = ThreadLocal.withInitial(() -> "");
+
+    private final Map<String, String> skipped = new ConcurrentSkipListMap<>();
 
     /** Creates the machines to be tested. */
     protected abstract ProtocolFactory factory();
@@ -55,7 +66,33 @@ abstract class ProtocolSuite {
 
     @BeforeEach
     final void remember(TestInfo test) {
-        running = test.getTestMethod().map(Method::getName).orElse("");
+        running.set(test.getTestMethod().map(Method::getName).orElse(""));
+    }
+
+    /** As the host does, so that no test waits for an engine to load its classes. */
+    @BeforeAll
+    final void prepareEngine() {
+        if (isRealTime()) {
+            new LoneMachine(factory(), 1).close();
+        }
+    }
+
+    @AfterAll
+    final void listSkippedClauses() {
+        skipped.forEach(
+                (clause, why) -> System.out.println(getClass().getSimpleName() + " skips " + clause + ": " + why));
+    }
+
+    boolean isRealTime() {
+        return !factory().isDeterministic();
+    }
+
+    /** Skips the current test for a protocol that is not deterministic. */
+    void skipInRealTime(String why) {
+        if (isRealTime()) {
+            skipped.put(running.get(), why);
+            Assumptions.abort("the protocol is not deterministic: " + why);
+        }
     }
 
     /** Runs a schedule that belongs to no seed: the test itself is its replay. */
@@ -73,7 +110,7 @@ abstract class ProtocolSuite {
 
     /** The command that runs the current test again, also in a build of several modules with {@code -pl MODULE -am}. */
     String rerunCommand() {
-        return "mvn test -Dtest=" + getClass().getSimpleName() + "#" + running + IN_A_REACTOR;
+        return "mvn test -Dtest=" + getClass().getSimpleName() + "#" + running.get() + IN_A_REACTOR;
     }
 
     String replayCommand(long seed) {
@@ -89,6 +126,30 @@ abstract class ProtocolSuite {
 
     static void run(ProtocolSim sim, long millis) {
         sim.until(sim.clock().nowNanos() + millis * VirtualClock.MILLI, () -> false);
+    }
+
+    /** Runs for this long, and asserts a condition. In real time the limit is not checked, and the run ends as soon as the condition holds. */
+    static void expectWithin(ProtocolSim sim, long millis, String what, BooleanSupplier condition) {
+        if (sim.isRealTime()) {
+            sim.until(sim.clock().nowNanos() + millis * VirtualClock.MILLI + REAL_TIME_SLACK_NANOS, condition);
+        } else {
+            run(sim, millis);
+        }
+        if (!condition.getAsBoolean()) {
+            // This also closes the machines, and may find the cause.
+            SimResult result = sim.result();
+            throw new AssertionError(
+                    "expected " + what + result.violation().map("; "::concat).orElse("") + "\n  last events:\n    "
+                            + String.join("\n    ", result.trace()));
+        }
+    }
+
+    static void expectViewWithin(ProtocolSim sim, long millis, String member, int size) {
+        expectWithin(
+                sim,
+                millis,
+                "a view of " + size + " at " + member,
+                () -> sim.view(member).filter(view -> view.size() == size).isPresent());
     }
 
     static Schedule.Timed at(long millis, Fault fault) {

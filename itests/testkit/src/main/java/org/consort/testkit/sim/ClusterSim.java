@@ -157,6 +157,13 @@ public final class ClusterSim {
     private boolean lost;
 
     private ClusterSim(Plan plan, Schedule schedule, Trace trace, Application application) {
+        for (ProtocolFactory protocol : plan.protocols()) {
+            if (!protocol.isDeterministic()) {
+                throw new IllegalArgumentException(
+                        "protocol '" + protocol.type()
+                                + "' is not deterministic, so it can't run in virtual time; use ProtocolSim or ConsortExtension");
+            }
+        }
         this.plan = plan;
         this.application = application;
         this.schedule = schedule;

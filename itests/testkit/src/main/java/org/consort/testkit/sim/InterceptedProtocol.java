@@ -32,6 +32,11 @@ public record InterceptedProtocol(String type, ProtocolFactory real, BiConsumer<
     }
 
     @Override
+    public boolean isDeterministic() {
+        return real.isDeterministic();
+    }
+
+    @Override
     public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
         before.accept(self.name(), "create");
         Protocol protocol = real.create(settings, self, context);

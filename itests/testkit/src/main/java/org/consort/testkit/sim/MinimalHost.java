@@ -1,5 +1,8 @@
 package org.consort.testkit.sim;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -9,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
@@ -39,6 +43,7 @@ final class MinimalHost implements ProtocolContext, SimEndpoint {
     private final SimThread simThread;
     private final Protocol machine;
     private final Frame frame = new Frame();
+    private final AtomicBoolean isWoken = new AtomicBoolean();
     private final SimFailureDetector detector;
     private final ArrayDeque<Runnable> early = new ArrayDeque<>();
     private final List<Adopted> views = new ArrayList<>();
@@ -409,6 +414,21 @@ final class MinimalHost implements ProtocolContext, SimEndpoint {
     public void complain(MemberId peer, String why) {
         sim.trace(() -> id + " complains about " + peer + ": " + why);
         detector.force(peer, 500 * VirtualClock.MILLI);
+    }
+
+    @Override
+    public void wakeUp() {
+        sim.expect(
+                sim.isRealTime(),
+                () -> "a protocol that calls wakeUp needs a factory whose isDeterministic() is false");
+        if (!isWoken.getAndSet(true)) {
+            sim.clock().post(() -> simThread.post(() -> isWoken.set(false)));
+        }
+    }
+
+    @Override
+    public Path createTempDirectory() throws IOException {
+        return Files.createTempDirectory("consort-protocol");
     }
 
     /** Asks this member for a view with a joiner in it. */

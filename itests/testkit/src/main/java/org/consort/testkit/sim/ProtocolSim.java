@@ -22,7 +22,8 @@ import org.consort.testkit.check.Property;
 
 /**
  * Simulates bare protocol machines through one schedule, and checks every property. A minimal host and a simulated network run on the
- * calling thread. The same schedule always gives the same run.
+ * calling thread. The same schedule always gives the same run. A protocol that is not {@linkplain ProtocolFactory#isDeterministic deterministic}
+ * gets the same faults and checks, but in real time.
  *
  * <p>{@link #run} performs a complete run. To control the run from a test, create a simulation, call {@link #start}, drive it with
  * {@link #until} and {@link #inject}, and then call {@link #result}.
@@ -74,6 +75,9 @@ public final class ProtocolSim {
 
     /** Runs a schedule; if it fails, runs it again to trace it. */
     public static SimResult run(TestedProtocol protocol, Schedule schedule) {
+        if (!protocol.protocol().isDeterministic()) {
+            return runOnce(protocol, schedule, Trace.last(TRACE_LINES));
+        }
         return SimResult.withTraceOnFailure(TRACE_LINES, trace -> runOnce(protocol, schedule, trace));
     }
 
@@ -96,6 +100,9 @@ public final class ProtocolSim {
 
     /** Founds the group with all its members and plans the faults. */
     public void start() {
+        if (isRealTime()) {
+            clock.followRealTime();
+        }
         processes.found();
         schedule.faults().forEach(t -> clock.at(t.atMillis() * VirtualClock.MILLI, () -> inject(t.fault())));
     }
@@ -135,6 +142,11 @@ public final class ProtocolSim {
             failure = Property.firstViolation(history);
         }
         return new SimResult(schedule, failure, history, clock.ran(), clock.nowNanos(), trace.lines());
+    }
+
+    /** Whether the run takes real time, because the protocol has its own threads. */
+    public boolean isRealTime() {
+        return !protocol.protocol().isDeterministic();
     }
 
     /** Virtual time. */

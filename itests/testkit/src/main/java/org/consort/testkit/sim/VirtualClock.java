@@ -2,10 +2,13 @@ package org.consort.testkit.sim;
 
 import java.util.Comparator;
 import java.util.PriorityQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A virtual clock that jumps to the next scheduled task and runs it. Tasks with the same time run in the order in which they were
- * scheduled.
+ * scheduled. For code with its own threads, it can {@linkplain #followRealTime wait} instead of jumping.
  */
 public final class VirtualClock {
 
@@ -20,6 +23,9 @@ public final class VirtualClock {
     private long nowNanos;
     private long made;
     private long ran;
+    private final BlockingQueue<Runnable> external = new LinkedBlockingQueue<>();
+    private boolean isRealTime;
+    private long originNanos;
 
     /**
      * Creates a clock without tasks.
@@ -55,8 +61,40 @@ public final class VirtualClock {
         at(nowNanos + delayNanos, task);
     }
 
+    /** From now on, the clock never runs ahead of real time. Runs are then no longer repeatable. */
+    public void followRealTime() {
+        isRealTime = true;
+        originNanos = System.nanoTime() - nowNanos;
+    }
+
+    /** Runs a task soon, if the clock follows real time. Unlike the other methods, any thread may call this. */
+    public void post(Runnable task) {
+        external.add(task);
+    }
+
     /** Runs all tasks that are due up to a time, and advances the clock to that time. */
     public void runUntil(long untilNanos) {
+        while (isRealTime && nowNanos < untilNanos && !isExhausted()) {
+            long next = queue.isEmpty()
+                    ? untilNanos
+                    : Math.min(untilNanos, queue.peek().atNanos());
+            try {
+                Runnable posted = external.poll(originNanos + next - System.nanoTime(), TimeUnit.NANOSECONDS);
+                jumpTo(Math.min(next, System.nanoTime() - originNanos));
+                // Time that was lost on a busy machine is not made up, because the other threads can't hurry.
+                originNanos = Math.max(originNanos, System.nanoTime() - nowNanos - MILLI);
+                if (posted != null) {
+                    posted.run();
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IllegalStateException("the run was interrupted", e);
+            }
+        }
+        jumpTo(untilNanos);
+    }
+
+    private void jumpTo(long untilNanos) {
         while (!isExhausted() && !queue.isEmpty() && queue.peek().atNanos() <= untilNanos) {
             Due due = queue.remove();
             nowNanos = due.atNanos();
