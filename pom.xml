@@ -37,6 +37,7 @@
     <module>itests/testkit</module>
     <module>protocols/ring</module>
     <module>protocols/quorum</module>
+    <module>protocols/ratis</module>
     <module>protocols/views</module>
     <module>itests/junit</module>
     <module>transports/links</module>
@@ -88,6 +89,7 @@
     <agrona.version>2.4.1</agrona.version>
     <jackson.version>2.21.2</jackson.version>
     <prometheus.version>1.10.0</prometheus.version>
+    <ratis.version>3.3.0</ratis.version>
     <jazzer.version>0.25.1</jazzer.version>
     <junit.version>6.1.3</junit.version>
     <netty.version>4.2.18.Final</netty.version>
@@ -138,6 +140,11 @@
       <dependency>
         <groupId>org.consort</groupId>
         <artifactId>consort-quorum</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
+        <artifactId>consort-ratis</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -854,6 +861,12 @@ Consort-Holds: node
                 <goals>
                   <goal>report</goal>
                 </goals>
+                <configuration>
+                  <!-- Libraries that a bundle embeds. -->
+                  <excludes>
+                    <exclude>lib/**</exclude>
+                  </excludes>
+                </configuration>
               </execution>
             </executions>
           </plugin>

@@ -269,7 +269,7 @@
       <properties>
         <maven.test.skip>false</maven.test.skip>
         <forkCount>1</forkCount>
-        <groups>outside</groups>
+        <groups>outside &amp; !ratis</groups>
         <excludedGroups/>
         <consort.target>target/quick</consort.target>
       </properties>

@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- No feature configures a group: with a default one, every new node would found a group of its own. -->
 <features name="consort-${project.version}" xmlns="http://karaf.apache.org/xmlns/features/v1.6.0">
-  <feature name="consort" version="${project.version}" description="The host, both protocols, TCP, all models and the objects">
+  <feature name="consort" version="${project.version}" description="The host, the ring and quorum protocols, TCP, all models and the objects">
     <feature>scr</feature>
     <bundle>mvn:io.netty/netty-common/${netty.version}</bundle>
     <bundle>mvn:io.netty/netty-buffer/${netty.version}</bundle>
@@ -51,5 +51,10 @@
   <feature name="consort-etcd" version="${project.version}" description="The server for etcd clients">
     <feature version="${project.version}">consort</feature>
     <bundle>mvn:org.consort/consort-etcd/${project.version}</bundle>
+  </feature>
+
+  <feature name="consort-ratis" version="${project.version}" description="Apache Ratis as a protocol">
+    <feature version="${project.version}">consort</feature>
+    <bundle>mvn:org.consort/consort-ratis/${project.version}</bundle>
   </feature>
 </features>

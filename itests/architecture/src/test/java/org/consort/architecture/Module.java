@@ -38,9 +38,9 @@ record Module(String path, Path folder) {
     /** Libraries for the modules of the same layer. */
     private static final Set<String> PARTS = Set.of("protocols/views", "transports/links", "abstractions/models");
 
-    /** True for the modules that are deterministic machines: protocols, the host excepted, and abstractions. */
+    /** True for the modules that are deterministic machines: our own protocols, and abstractions. */
     boolean isMachine() {
-        return (path.startsWith("protocols/") && !path.equals(HOST)) || isModel();
+        return (path.startsWith("protocols/") && !path.equals(HOST) && !path.equals("protocols/ratis")) || isModel();
     }
 
     /** True for the modules that implement a layer behind the API: nobody compiles against them. */
@@ -89,7 +89,7 @@ record Module(String path, Path folder) {
 
     /** Its compiled main classes, without copies of other modules'; never silently none where there are sources. */
     JavaClasses classes() {
-        Path target = folder.resolve("target/classes");
+        Path target = classFolder();
         boolean hasTypes = mainSources().stream().anyMatch(source -> !source.endsWith("package-info.java"));
         Set<String> packages = mainSources().stream().map(this::packageOf).collect(Collectors.toSet());
         JavaClasses found = new ClassFileImporter()
@@ -101,6 +101,11 @@ record Module(String path, Path folder) {
                     + "itests/architecture/pom.xml, so that it is built first");
         }
         return found;
+    }
+
+    /** Leaves out the libraries that a bundle embeds. */
+    Path classFolder() {
+        return folder.resolve("target/classes/org/consort");
     }
 
     private String packageOf(Path source) {

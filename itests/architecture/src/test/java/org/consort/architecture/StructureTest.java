@@ -49,9 +49,7 @@ class StructureTest {
 
     @Test
     void packages_depend_on_each_other_without_cycles() {
-        List<Path> folders = all.keySet().stream()
-                .map(module -> module.folder().resolve("target/classes"))
-                .toList();
+        List<Path> folders = all.keySet().stream().map(Module::classFolder).toList();
         JavaClasses together = new ClassFileImporter().importPaths(folders);
 
         assertEquals(List.of(), Dependencies.cycles(together));

@@ -38,6 +38,12 @@ class BundleUpdateTest {
     }
 
     @Test
+    void an_engine_with_its_own_threads_is_replaced_10_times_under_load() throws Exception {
+        // With a small log, the later members get snapshots, which start Ratis's static timers.
+        replaces("consort-ratis", TIMES / 2, home -> home.addToGroup("protocol = ratis", "ratis.log.bytes = 262144"));
+    }
+
+    @Test
     void a_transport_is_replaced_20_times_under_load() throws Exception {
         replaces("consort-tcp");
     }
@@ -52,13 +58,17 @@ class BundleUpdateTest {
     }
 
     private void replaces(String name, ContainerGroup.HomeSetup setup) throws Exception {
+        replaces(name, TIMES, setup);
+    }
+
+    private void replaces(String name, int times, ContainerGroup.HomeSetup setup) throws Exception {
         try (ContainerGroup group = new ContainerGroup(folder, setup, "a", "b", "c")) {
             Map<String, String> before = group.ask(1, "report");
             Map<String, String> others = group.ask(0, "report");
             // Once before anything is counted: threads and files that stay are created the first time.
             replace(group, name);
             LeakCheck check = new LeakCheck();
-            for (int i = 0; i < TIMES; i++) {
+            for (int i = 0; i < times; i++) {
                 check.watch(group.get(1).bundle(name));
                 replace(group, name);
             }

@@ -36,6 +36,11 @@ final class LineLoad implements AutoCloseable {
     private final ConcurrentMap<String, String> lost = new ConcurrentHashMap<>();
     private final AtomicInteger given = new AtomicInteger();
     private final AtomicInteger done = new AtomicInteger();
+    private final AtomicInteger connections = new AtomicInteger();
+
+    /** The lines without an outcome, and who has them. */
+    private final ConcurrentMap<Integer, DriverConnection> open = new ConcurrentHashMap<>();
+
     private volatile boolean stopping;
 
     LineLoad(Path under) throws IOException {
@@ -72,6 +77,20 @@ final class LineLoad implements AutoCloseable {
         Await.until(lines + " more lines", () -> done.get() >= goal, this::toString);
     }
 
+    /**
+     * Call this when the survivors have a view without a killed member. Of the lines that it did not confirm, a survivor submits those that
+     * are not in the log. Confirmed lines are never repeated, so their loss still shows.
+     */
+    void takeOverLinesOfKilled(int survivors) throws Exception {
+        Await.until("the end of a connection", () -> members.size() == survivors, this::toString);
+        DriverConnection survivor = members.values().iterator().next();
+        open.forEach((line, connection) -> {
+            if (!members.containsValue(connection)) {
+                survivor.send("ask " + line);
+            }
+        });
+    }
+
     /** Gives no more lines, and asks each member what it has when all are decided: the same everywhere, each line once. */
     void endsExactlyOnce() throws Exception {
         stopping = true;
@@ -94,7 +113,8 @@ final class LineLoad implements AutoCloseable {
         send(connection, given.getAndIncrement());
     }
 
-    private static void send(DriverConnection connection, int line) {
+    private void send(DriverConnection connection, int line) {
+        open.put(line, connection);
         connection.send("line x " + line + " the text of line " + line);
     }
 
@@ -112,14 +132,24 @@ final class LineLoad implements AutoCloseable {
 
     private void receive(SocketChannel channel) {
         DriverConnection connection = new DriverConnection(channel);
-        AtomicInteger place = new AtomicInteger(members.size());
-        connection.open(text -> receive(connection, "member" + place.get(), text.split(" ")), () -> {});
+        String member = "member" + connections.getAndIncrement();
+        connection.open(text -> receive(connection, member, text.split(" ")), () -> members.remove(member));
     }
 
     private void receive(DriverConnection connection, String member, String[] words) {
         switch (words[0]) {
             case "hello" -> members.put(member, connection);
+            case "have" -> {
+                int line = Integer.parseInt(words[1].replaceFirst("=.*", ""));
+                if (words[1].endsWith("=yes")) {
+                    open.remove(line);
+                    done.incrementAndGet();
+                } else {
+                    send(connection, line);
+                }
+            }
             case "done" -> {
+                open.remove(Integer.parseInt(words[2]));
                 if (!stopping) {
                     give(connection);
                 }

@@ -29,8 +29,10 @@ class ModulePathTest {
 
     private static List<Path> jars() throws IOException {
         try (Stream<Path> files = Files.walk(ConsortScript.distribution())) {
-            return files.filter(file -> file.toString()
-                            .matches(".*/(bundles/[34]/consort-(?!deployer)|lib/(netty|slf4j|aeron|agrona))[^/]*jar"))
+            return files.filter(
+                            file -> file.toString()
+                                    .matches(
+                                            ".*/(bundles/[34]/consort-(?!deployer|ratis)|lib/(netty|slf4j|aeron|agrona))[^/]*jar"))
                     .toList();
         }
     }

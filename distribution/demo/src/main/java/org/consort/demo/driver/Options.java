@@ -2,6 +2,7 @@ package org.consort.demo.driver;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.consort.commands.CommandLine;
 
@@ -15,6 +16,7 @@ import org.consort.commands.CommandLine;
  * @param rate lines per second; empty for a rate at which the text lasts through all faults
  * @param formSeconds how long the group may take to form; empty if that is only reported
  * @param folder where the homes are created; empty for a new temporary folder
+ * @param protocols those that the group switches to, before it returns to the ring
  * @param keepRunning whether the group is left running at the end
  * @param columns of the live display; 0 to print plain lines
  */
@@ -26,6 +28,7 @@ record Options(
         Optional<Double> rate,
         Optional<Double> formSeconds,
         Optional<Path> folder,
+        List<String> protocols,
         boolean keepRunning,
         int columns) {
 
@@ -46,6 +49,7 @@ record Options(
                 line.number("--rate", 1, 1_000_000).map(Integer::doubleValue),
                 line.duration("--form-within").map(time -> time.toMillis() / 1e3),
                 line.value("--folder").map(name -> Path.of(name).toAbsolutePath()),
+                line.has("--ratis") ? List.of("ratis", "quorum") : List.of("quorum"),
                 line.has("--keep-running"),
                 columns);
     }

@@ -1,14 +1,15 @@
 package org.consort.demo.driver;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Changes the demo's group from the ring to the quorum protocol and back while lines are submitted. */
+/** Changes the demo's group from the ring to other protocols and back while lines are submitted. */
 final class ProtocolChange {
 
     private static final double TIMEOUT_SECONDS = 30;
 
-    /** How long the group stays on the other protocol before it changes back. */
+    /** How long the group stays on each protocol. */
     private static final double STAY_SECONDS = 0.8;
 
     private final DemoRun run;
@@ -19,13 +20,17 @@ final class ProtocolChange {
         this.result = result;
     }
 
-    /** Has the first of these members propose both changes, and waits until all have made them. */
-    void thereAndBack(List<ObservedMember> members) throws InterruptedException {
-        boolean all = to("quorum", "ring", 1, members);
-        run.runFor(STAY_SECONDS);
-        all &= to("ring", "quorum", 2, members);
-        run.runFor(STAY_SECONDS);
-        result.check("every member switched from ring to quorum and back under load", all);
+    /** Has the first of these members propose the changes, and waits until all have made them. */
+    void thereAndBack(List<String> protocols, List<ObservedMember> members) throws InterruptedException {
+        List<String> path = new ArrayList<>(List.of("ring", "ring"));
+        path.addAll(1, protocols);
+        boolean all = true;
+        for (int step = 1; step < path.size(); step++) {
+            all &= to(path.get(step), path.get(step - 1), step, members);
+            run.runFor(STAY_SECONDS);
+        }
+        result.check(
+                "every member switched from ring to " + String.join(" to ", protocols) + " and back under load", all);
     }
 
     private boolean to(String protocol, String from, int count, List<ObservedMember> members)

@@ -46,7 +46,7 @@ final class Scenario {
         join();
         run.feeder().feedUpTo(0.85);
         run.await("a third of the text", TIMEOUT_SECONDS, () -> part() >= 0.35);
-        new ProtocolChange(run, result).thereAndBack(up());
+        new ProtocolChange(run, result).thereAndBack(options.protocols(), up());
         pause();
         run.feeder().feedUpTo(1);
         run.await("the whole text", lastSeconds(), run.feeder()::isFinished);

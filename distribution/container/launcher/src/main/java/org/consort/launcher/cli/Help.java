@@ -60,7 +60,7 @@ final class Help {
         Start nodes that serve etcd clients, with homes in ./etcd
         Run the command again to restart nodes that have stopped.
 
-        demo [--members N] [--transport tcp|aeron] [--input FILE] [--rate LINES] [--form-within DURATION] [--folder DIR] [--keep-running] [--plain]
+        demo [--members N] [--transport tcp|aeron] [--input FILE] [--rate LINES] [--form-within DURATION] [--folder DIR] [--ratis] [--keep-running] [--plain]
         Send a text through a group while killing and pausing members
         At the end, every member must have the same history and every line exactly once. Otherwise the exit code is 1.
           --members       number of containers, 3 to 9 (3)
@@ -68,6 +68,7 @@ final class Help {
           --rate          lines per second (so that the text lasts 12 s, at most 2000)
           --form-within   fail if the group takes longer to form (by default, the time is only reported)
           --folder        where the containers' homes are created (a new temporary folder)
+          --ratis         also switch to Apache Ratis
           --keep-running  leave the group running at the end, and print how to reach it
           --plain         print plain lines, no live display
 

@@ -1,0 +1,75 @@
+package org.consort.ratis;
+
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import org.consort.MemberId;
+import org.consort.spi.Frame;
+import org.consort.spi.Slab;
+import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.transport.Channel;
+
+/** Sends frames. Only the group's thread may use the transport, so those of other threads wait here. */
+final class Outbox {
+
+    static final byte[] NO_BYTES = {};
+
+    record Envelope(MemberId to, FrameKind kind, long number, byte[] bytes) {}
+
+    /** Each call of Ratis has at most one frame here, so the queue is bounded by the number of calls. */
+    private final Queue<Envelope> queue = new ConcurrentLinkedQueue<>();
+
+    private final ProtocolContext context;
+    private final long line;
+
+    Outbox(ProtocolContext context, long line) {
+        this.context = context;
+        this.line = line;
+    }
+
+    /** Queues a frame. Any thread. */
+    void post(Envelope envelope) {
+        queue.add(envelope);
+        context.wakeUp();
+    }
+
+    /** Drops a frame if it is still queued. Any thread. */
+    void cancel(Envelope envelope) {
+        queue.remove(envelope);
+    }
+
+    /** Sends the queued frames, in order for each receiver. Those for a full link stay, and those without a link go to the consumer. */
+    void flush(Consumer<Envelope> undeliverable) {
+        Set<MemberId> busy = new HashSet<>();
+        for (Iterator<Envelope> each = queue.iterator(); each.hasNext(); ) {
+            Envelope envelope = each.next();
+            Channel.Offer offer = busy.contains(envelope.to()) ? Channel.Offer.BUSY : send(envelope);
+            if (offer == Channel.Offer.BUSY) {
+                busy.add(envelope.to());
+                continue;
+            }
+            each.remove();
+            if (offer != Channel.Offer.ACCEPTED) {
+                undeliverable.accept(envelope);
+            }
+        }
+    }
+
+    /** Sends a frame at once. */
+    Channel.Offer send(Envelope envelope) {
+        int length = envelope.bytes().length;
+        Frame frame = context.frame()
+                .putByte(envelope.kind().ordinal())
+                .putLong(line)
+                .putLong(envelope.number())
+                .putInt(length);
+        if (length > 0) {
+            frame.putRange(Slab.of(ByteBuffer.wrap(envelope.bytes())), 0, length);
+        }
+        return context.send(envelope.to(), frame);
+    }
+}

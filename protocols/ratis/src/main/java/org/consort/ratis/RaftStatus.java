@@ -1,0 +1,30 @@
+package org.consort.ratis;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.consort.MemberId;
+
+/**
+ * What a server knows about its Raft group.
+ *
+ * @param canReconfigure whether it leads, has queued all entries of earlier terms, and has no change of voters or leader in progress
+ * @param voters those of its latest configuration; empty before it has one
+ * @param oldVoters the other half of a joint configuration; otherwise empty
+ */
+record RaftStatus(
+        long term, Optional<MemberId> leader, boolean canReconfigure, Set<MemberId> voters, Set<MemberId> oldVoters) {
+
+    static final RaftStatus STARTING = new RaftStatus(0, Optional.empty(), false, Set.of(), Set.of());
+
+    boolean isLeader(MemberId member) {
+        return leader.filter(member::equals).isPresent();
+    }
+
+    /** Whether the voters have a quorum without these members. */
+    boolean hasQuorumWithout(Set<MemberId> absent) {
+        return Stream.of(voters, oldVoters)
+                .allMatch(half -> half.isEmpty()
+                        || 2 * half.stream().filter(absent::contains).count() < half.size());
+    }
+}

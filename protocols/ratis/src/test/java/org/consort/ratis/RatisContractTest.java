@@ -1,0 +1,72 @@
+package org.consort.ratis;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.consort.View;
+import org.consort.spi.Settings;
+import org.consort.spi.protocol.ProtocolFactory;
+import org.consort.testkit.protocol.ProtocolContract;
+import org.consort.testkit.sim.SeededRandom;
+import org.consort.testkit.sim.SurvivalPolicy;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+@Tag("full")
+@Execution(ExecutionMode.CONCURRENT)
+class RatisContractTest extends ProtocolContract {
+
+    private final RatisFactory factory = new RatisFactory();
+
+    @AfterAll
+    void deleteFiles() throws InterruptedException {
+        factory.awaitShutdown();
+    }
+
+    @Override
+    protected ProtocolFactory factory() {
+        return factory;
+    }
+
+    /** A small log is compacted many times in each run, so joiners get snapshots, and the others wait for slow members. */
+    @Override
+    protected Map<String, String> settings(SeededRandom random, int members, View.Policy policy) {
+        return random.chance(0.6) ? Map.of("log.bytes", "500000") : Map.of();
+    }
+
+    @Override
+    protected SurvivalPolicy survival() {
+        return RatisContractTest::lacksMajority;
+    }
+
+    /** Raft needs a majority of each half of a configuration. Members may have different ones, and any of them may have the longest log. */
+    static boolean lacksMajority(List<SurvivalPolicy.Left> left) {
+        List<String> alive = left.stream().map(member -> member.id().toString()).toList();
+        List<List<String>> halves = left.stream()
+                .flatMap(member ->
+                        Stream.of(member.statistics().get("ratis.voters").split("\\|")))
+                .filter(half -> !half.isEmpty())
+                .map(Settings::items)
+                .toList();
+        // A member without a configuration is starting, or is a joiner that depends on the members before it.
+        boolean hasOnlyJoiners = halves.isEmpty()
+                && left.stream().allMatch(member -> member.view().number() > 1);
+        return hasOnlyJoiners
+                || halves.stream()
+                        .anyMatch(half ->
+                                2 * half.stream().filter(alive::contains).count() <= half.size());
+    }
+
+    @Override
+    protected Set<View.Policy> policies() {
+        return Set.of(View.Policy.MAJORITY);
+    }
+
+    @Override
+    protected int fewestSurvivors() {
+        return 2;
+    }
+}

@@ -1,0 +1,123 @@
+package org.consort.ratis;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import org.consort.Group;
+import org.consort.GroupSettings;
+import org.consort.Node;
+import org.consort.NodeSettings;
+import org.consort.ProtocolStack;
+import org.consort.host.ConsortNode;
+import org.consort.host.modules.HostModules;
+import org.consort.host.runtime.JvmEnvironment;
+import org.consort.processes.Await;
+import org.consort.quorum.QuorumFactory;
+import org.consort.ring.RingFactory;
+import org.consort.spi.protocol.ProtocolFactory;
+import org.consort.tcp.TcpTransportFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** A stack that Ratis can't honour is refused before the switch, and the group continues. */
+@Execution(ExecutionMode.CONCURRENT)
+class RefusalTest {
+
+    private static final ProtocolStack RATIS = ProtocolStack.of("ratis");
+    private static final GroupSettings GROUP = GroupSettings.named("g").with("found.delay.ms", "0");
+
+    private final RatisFactory ratis = new RatisFactory();
+    private final Deque<AutoCloseable> open = new ArrayDeque<>();
+
+    @TempDir
+    private Path folder;
+
+    @AfterEach
+    void close() throws Exception {
+        while (!open.isEmpty()) {
+            open.pop().close();
+        }
+        ratis.awaitShutdown();
+    }
+
+    @Test
+    void a_durable_log() {
+        Group a = node("a", ratis).join(GROUP.protocol("quorum").with("quorum.storage", "durable"));
+
+        assertRefused(a, RATIS, "this stack would delete it");
+        assertRefused(a, RATIS.with("storage", "durable"), "use protocol quorum");
+    }
+
+    @Test
+    void the_policy_last_survivor() {
+        assertRefused(node("a", ratis).join(GROUP.with("policy", "last-survivor")), RATIS, "policy last-survivor");
+    }
+
+    @Test
+    void a_member_without_the_module() {
+        Group a = node("a", ratis).join(GROUP);
+        node("b").join(seeded(a)).joined().join();
+
+        assertRefused(a, RATIS, "b can't: it has no protocol 'ratis'");
+    }
+
+    @Test
+    void an_unwritable_directory_at_a_member() throws IOException {
+        Group a = node("a", ratis).join(GROUP);
+        node("b", ratis).join(seeded(a)).joined().join();
+        Files.createFile(folder.resolve("b"));
+
+        assertRefused(a, RATIS, "can't create a directory in " + folder.resolve("b"));
+        Files.delete(folder.resolve("b"));
+        a.changeStack(RATIS).join();
+    }
+
+    @Test
+    void an_unwritable_directory_at_a_joiner() throws Exception {
+        Group a = node("a", ratis).join(GROUP.protocol("ratis"));
+        Files.createFile(folder.resolve("b"));
+        Group b = node("b", ratis).join(seeded(a));
+
+        Await.until("the reason", () -> b.stateDetail().contains("can't create a directory"), b::stateDetail);
+        a.submit(ByteBuffer.allocate(1)).join();
+        assertEquals(1, a.view().number());
+    }
+
+    private static void assertRefused(Group group, ProtocolStack stack, String reason) {
+        group.joined().join();
+        long epoch = group.epoch();
+        String message = assertThrows(CompletionException.class, group.changeStack(stack)::join)
+                .getMessage();
+        assertTrue(message.contains(reason), message);
+        group.submit(ByteBuffer.allocate(1)).join();
+        assertEquals(epoch, group.epoch());
+    }
+
+    private static GroupSettings seeded(Group by) {
+        return GROUP.seeds(by.joined().join().oldest().addresses().get("tcp"));
+    }
+
+    private Node node(String name, ProtocolFactory... more) {
+        List<ProtocolFactory> protocols = new ArrayList<>(List.of(new RingFactory(), new QuorumFactory()));
+        protocols.addAll(List.of(more));
+        Node node = ConsortNode.open(
+                NodeSettings.named(name).with("tcp", "port", "0"),
+                new HostModules(List.of(new TcpTransportFactory()), protocols, List.of()),
+                new JvmEnvironment(name, folder.resolve(name), name.equals("a")));
+        open.push(node);
+        return node;
+    }
+}
