@@ -46,6 +46,10 @@
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>
+      <artifactId>consort-ratis</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
       <artifactId>consort-database</artifactId>
       <scope>runtime</scope>
     </dependency>
@@ -111,6 +115,11 @@
       <groupId>org.jgroups</groupId>
       <artifactId>jgroups-raft</artifactId>
       <version>${jgroups-raft.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.ratis</groupId>
+      <artifactId>ratis-grpc</artifactId>
+      <version>${ratis.version}</version>
     </dependency>
     <dependency>
       <groupId>io.aeron</groupId>

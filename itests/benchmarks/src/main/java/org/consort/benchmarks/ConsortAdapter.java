@@ -91,7 +91,8 @@ final class ConsortAdapter implements ProductAdapter {
     public Map<String, Long> disruptions() {
         Map<String, String> statistics = group.statistics();
         return Map.of(
-                "elections", Long.parseLong(statistics.getOrDefault("quorum.term", "0")),
+                "elections",
+                        Long.parseLong(statistics.getOrDefault(group.stack().protocol() + ".term", "0")),
                 "view_changes", group.view().number(),
                 "bypasses", Long.parseLong(statistics.getOrDefault("ring.bypasses", "0")));
     }

@@ -16,8 +16,6 @@ import org.consort.NodeSettings;
  */
 final class ConsortSettings {
 
-    private static final String LEADER = "quorum.leader";
-
     private ConsortSettings() {}
 
     private static String transport(MemberLocation location) {
@@ -69,16 +67,20 @@ final class ConsortSettings {
         return file;
     }
 
-    /** False while the quorum protocol elects; statistics are up to a second old. */
+    /** False while Raft elects; statistics are up to a second old. */
     static boolean knowsLeader(Group group) {
-        return !group.statistics().getOrDefault(LEADER, "").equals("none");
+        return !group.statistics().getOrDefault(leaderKey(group), "").equals("none");
     }
 
-    /** The quorum protocol's leader, or the member that numbers the ring's messages. */
+    /** Raft's leader, or the member that numbers the ring's messages. */
     static boolean isLeader(Group group) {
-        String leader = group.statistics().get(LEADER);
+        String leader = group.statistics().get(leaderKey(group));
         return leader == null
                 ? group.view().oldest().id().equals(group.self())
                 : leader.equals(group.self().toString());
+    }
+
+    private static String leaderKey(Group group) {
+        return group.stack().protocol() + ".leader";
     }
 }

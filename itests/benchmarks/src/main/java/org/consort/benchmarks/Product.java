@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 enum Product {
     CONSORT("consort", ConsortAdapter.over("ring"), true, ConsortAdapter.OPTIONS),
     CONSORT_QUORUM("consort-quorum", ConsortAdapter.over("quorum"), true, ConsortAdapter.OPTIONS),
+    CONSORT_RATIS("consort-ratis", ConsortAdapter.over("ratis"), true, ConsortAdapter.OPTIONS),
     /** The public API, with deliveries on the callback thread. */
     CONSORT_API(
             "consort-api",
@@ -20,6 +21,7 @@ enum Product {
     JGROUPS_SEQUENCER("jgroups-tcp", JGroupsAdapter.with("SEQUENCER"), true, JGroupsStack.OPTIONS),
     JGROUPS_SEQUENCER2("jgroups-tcp-seq2", JGroupsAdapter.with("SEQUENCER2"), true, JGroupsStack.OPTIONS),
     JGROUPS_RAFT("jgroups-raft", JGroupsRaftAdapter::new, true, JGroupsRaftAdapter.OPTIONS),
+    RATIS("ratis", RatisAdapter::new, true, Set.of()),
     AERON("aeron", AeronAdapter::new, true, AeronAdapter.OPTIONS),
     ZOOKEEPER("zookeeper", ZooKeeperAdapter::new, true, ZooKeeperAdapter.OPTIONS),
     ETCD("etcd", (location, sink) -> new EtcdAdapter(location), true, Set.of());
@@ -74,7 +76,7 @@ enum Product {
     }
 
     private boolean isConsort() {
-        return this == CONSORT || this == CONSORT_QUORUM || this == CONSORT_API;
+        return word.startsWith("consort");
     }
 
     /** Messages outstanding at each sender: the best of a short sweep on two cores. */

@@ -18,16 +18,18 @@ final class ResultsPage {
     private static final String MACHINE = "# machine ";
 
     /** Display names that differ from the names on the command line. */
-    private static final Map<String, String> NAMES = Map.of(
-            "consort", "Consort, ring",
-            "consort-quorum", "Consort, quorum",
-            "consort-api", "Consort, ring",
-            "ring", "bare ring, no order",
-            "jgroups-tcp", "JGroups SEQUENCER",
-            "jgroups-tcp-seq2", "JGroups SEQUENCER2",
-            "aeron", "Aeron Cluster",
-            "zookeeper", "ZooKeeper",
-            "raw", "Netty alone, round trip");
+    private static final Map<String, String> NAMES = Map.ofEntries(
+            Map.entry("consort", "Consort, ring"),
+            Map.entry("consort-quorum", "Consort, quorum"),
+            Map.entry("consort-ratis", "Consort, Ratis"),
+            Map.entry("ratis", "Ratis over gRPC"),
+            Map.entry("consort-api", "Consort, ring"),
+            Map.entry("ring", "bare ring, no order"),
+            Map.entry("jgroups-tcp", "JGroups SEQUENCER"),
+            Map.entry("jgroups-tcp-seq2", "JGroups SEQUENCER2"),
+            Map.entry("aeron", "Aeron Cluster"),
+            Map.entry("zookeeper", "ZooKeeper"),
+            Map.entry("raw", "Netty alone, round trip"));
 
     private static final String BEFORE = """
             # Performance
@@ -65,6 +67,8 @@ final class ResultsPage {
               that delivers it. JGroups' sequencers do not guarantee this, which saves them a round trip.
             - **Storage.** Unless noted, all data is in memory or in an in-memory file system. jgroups-raft writes its log
               there without fsync, and Aeron Cluster keeps its archive there.
+            - **Ratis** writes its log there too. Over gRPC, each message is one request of its asynchronous client, and one
+              entry. As a [module of Consort](../guide/existing-engines.md), it gets a block of many messages in each entry.
             - **The bare ring** forwards bytes without ordering them. It is the upper bound for any ring protocol.
             - **JVMs.** Each had 1 GiB of pre-touched heap and used G1. Otherwise the products ran with their defaults,
               except for the options in the last column.
@@ -319,7 +323,7 @@ final class ResultsPage {
 
     /** Whether a model counts the deliveries. The workloads on a map always use the public API. */
     private static boolean isInHost(ResultLine run) {
-        return List.of("consort", "consort-quorum").contains(run.text("peer"))
+        return List.of("consort", "consort-quorum", "consort-ratis").contains(run.text("peer"))
                 && List.of("all", "one", "lat", "fail").contains(run.text("work"));
     }
 
