@@ -30,6 +30,8 @@ import org.consort.testkit.sim.Trace;
 public enum QuorumRuns implements Runs {
     /** Quorum machines over the simulator's minimal host. */
     BARE(Levels.BARE, QuorumRuns::schedule),
+    /** The same with 9 to 64 members. */
+    MANY(Levels.BARE, seed -> RandomSchedules.ofLargeGroup(seed).policy(View.Policy.MAJORITY)),
     /** Whole nodes: host, quorum, control. */
     WORLD(Levels.WHOLE, QuorumRuns::schedule),
     /** Whole nodes whose machines lose power, while one of them may be cut off. Each node knows only some of the others as seeds. */

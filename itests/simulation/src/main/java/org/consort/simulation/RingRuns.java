@@ -26,6 +26,10 @@ import org.consort.testkit.sim.TestedProtocol;
 public enum RingRuns implements Runs {
     /** Ring machines over the simulator's minimal host. */
     BARE(Levels.BARE, RingRuns::schedule),
+    /** The same with 9 to 64 members. */
+    MANY(Levels.BARE, RandomSchedules::ofLargeGroup),
+    /** 9 to 64 members that are bypassed long before they are suspected. */
+    MANY_BYPASS(Levels.BARE_LONG_TIMEOUT, RandomSchedules::ofLargeGroup),
     /** Whole nodes: host, ring, control. */
     WORLD(Levels.WHOLE, RingRuns::schedule),
     /** Ring machines whose blocks are so large that a frame holds few of them: numbers run ahead of blocks. */

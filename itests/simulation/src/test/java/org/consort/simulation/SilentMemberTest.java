@@ -19,6 +19,7 @@ import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.Trace;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -129,6 +130,14 @@ class SilentMemberTest {
                     run(stack.plan.with(isSaturated(seed) ? stack.saturated : Map.of()), failure, victims, seed));
         }
         assertEquals(List.of(), tooLong);
+    }
+
+    /** A ring of more than eight members has only a few of them probe all others. */
+    @ParameterizedTest
+    @EnumSource(names = {"PAUSE", "DEAF"})
+    @Tag("full")
+    void the_limit_also_holds_for_neighbours_in_a_larger_ring(Failure failure) {
+        assertEquals(List.of(), run(Stack.RING.plan, failure, new Victims(9, Set.of(0, 1)), 4));
     }
 
     @ParameterizedTest

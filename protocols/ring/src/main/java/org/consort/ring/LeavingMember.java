@@ -12,8 +12,6 @@ import org.consort.MemberId;
  */
 final class LeavingMember {
 
-    private static final long RETRANSMIT_NANOS = 50_000_000L;
-
     /** How long to notify a suspected member: it may have accepted this very proposal, and be waiting for the decision. */
     private static final long SUSPECT_TIMEOUT_NANOS = 500_000_000L;
 
@@ -49,7 +47,7 @@ final class LeavingMember {
         boolean waitForAll = nowNanos - beganNanos < SUSPECT_TIMEOUT_NANOS;
         unacknowledged.removeIf(member -> status.isCrashed(member) || !waitForAll && status.isGone(member));
         if (!unacknowledged.isEmpty() && nowNanos >= retransmitDueNanos) {
-            retransmitDueNanos = nowNanos + RETRANSMIT_NANOS;
+            retransmitDueNanos = nowNanos + last.topology().retransmitNanos();
             unacknowledged.forEach(member -> last.sender().sendDecision(member, settled));
         }
         return unacknowledged.isEmpty();

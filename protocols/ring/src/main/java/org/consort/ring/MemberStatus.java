@@ -109,6 +109,10 @@ final class MemberStatus {
         return leftOut.remove(id);
     }
 
+    boolean isLeftOut(MemberId id) {
+        return leftOut.contains(id);
+    }
+
     boolean hasLeftOut() {
         return !leftOut.isEmpty();
     }

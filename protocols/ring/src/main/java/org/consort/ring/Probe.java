@@ -4,13 +4,15 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 
 /**
- * The status that a member broadcasts while the ring is stuck or bypasses a member.
+ * The status that a member sends while the ring is stuck or bypasses a member.
  *
  * @param asks whether the receiver has to send probes too
+ * @param wantsReply whether the receiver has to send one to the sender, even if it does not watch it
+ * @param isPartial whether the sender does not know yet, or does not check, which of all members it hears
  * @param delivered the last number that the sender has delivered in this ring
  * @param contacts by rank: how well the sender hears each member
  */
-record Probe(boolean asks, long delivered, Contact[] contacts) {
+record Probe(boolean asks, boolean wantsReply, boolean isPartial, long delivered, Contact[] contacts) {
 
     private static final Contact[] CONTACTS = Contact.values();
 
@@ -24,14 +26,18 @@ record Probe(boolean asks, long delivered, Contact[] contacts) {
     }
 
     void write(Frame frame) {
-        frame.putByte(asks ? 1 : 0).putLong(delivered);
+        frame.putByte((asks ? 1 : 0) | (wantsReply ? 2 : 0) | (isPartial ? 4 : 0))
+                .putLong(delivered);
         for (Contact contact : contacts) {
             frame.putByte(contact.ordinal());
         }
     }
 
     static Probe read(ByteReader in, int members) {
-        Probe probe = new Probe(in.getFlag(), in.getCounter(), new Contact[members]);
+        int flags = in.getByte();
+        in.check(flags < 8, "unknown flags");
+        Probe probe =
+                new Probe((flags & 1) != 0, (flags & 2) != 0, (flags & 4) != 0, in.getCounter(), new Contact[members]);
         for (int rank = 0; rank < members; rank++) {
             int contact = in.getByte();
             in.check(contact < CONTACTS.length, "an unknown kind of contact");

@@ -12,6 +12,14 @@ final class RingTopology {
     /** Maximum number of members in a ring: a rank is sent as one byte. */
     static final int MEMBER_LIMIT = 255;
 
+    /** Up to this size, a member can handle a frame from each of the others in every period. */
+    static final int SMALL_SIZE = 8;
+
+    private static final long RETRANSMIT_NANOS = 50_000_000L;
+
+    /** Complaints expire if they are repeated less often. */
+    private static final long MAX_RETRANSMIT_NANOS = 400_000_000L;
+
     /** The neighbour of a member that has none. */
     private static final int NOBODY = -1;
 
@@ -71,6 +79,11 @@ final class RingTopology {
     /** The size of the view, including the bypassed members. */
     int size() {
         return view.size();
+    }
+
+    /** The interval at which the requests of a view change are repeated. It grows with the size, so the coordinator's load does not. */
+    long retransmitNanos() {
+        return Math.min(MAX_RETRANSMIT_NANOS, RETRANSMIT_NANOS * ((size() + SMALL_SIZE - 1) / SMALL_SIZE));
     }
 
     /** How many members are in the ring. */

@@ -15,7 +15,7 @@ import org.consort.spi.protocol.ProtocolContext;
 /** One ring at one member, from its installation to the decision on how it ends. A view has one ring, and another for each bypass and return. */
 final class RingView {
 
-    private static final long RETRANSMIT_NANOS = 50_000_000L;
+    private static final long BACK_OFF_PER_RANK_NANOS = 50_000_000L;
     private static final long BACK_OFF_NANOS = 100_000_000L;
     private static final long STALL_NANOS = 1_000_000_000L;
     private static final long TICK_NANOS = 20_000_000L;
@@ -230,7 +230,7 @@ final class RingView {
     }
 
     void frame(ReceivedFrame frame, long nowNanos) {
-        monitor.onFrame(frame.from());
+        monitor.onFrame(frame.from(), frame.kind());
         overdue.onFrame(frame.from());
         switch (frame.kind()) {
             case MessageKind.DATA -> data(frame);
@@ -300,7 +300,7 @@ final class RingView {
             handshake.tick(nowNanos);
         }
         collector.tick(nowNanos);
-        if (monitor.isDue(nowNanos) && monitor.tick(needForProbes(nowNanos), nowNanos)) {
+        if (monitor.isDue(nowNanos) && monitor.tick(needForProbes(nowNanos), coordinator.isActive(), nowNanos)) {
             periodEnded(nowNanos);
         }
         coordinator.yieldTo(acceptor.promised());
@@ -417,7 +417,7 @@ final class RingView {
             coordinator.stallWithoutRing(nowNanos);
         } else if (candidate != topology.self()) {
             if (nowNanos >= requestDueNanos) {
-                requestDueNanos = nowNanos + RETRANSMIT_NANOS;
+                requestDueNanos = nowNanos + topology.retransmitNanos();
                 sender.request(candidate, acceptor.promised(), status, nowNanos);
             }
             reportStall(candidate, nowNanos);
@@ -556,6 +556,6 @@ final class RingView {
 
     /** Backs off for a while, so that another coordinator can finish. Older members try again sooner. */
     private void backOff(long nowNanos) {
-        backOffUntilNanos = nowNanos + BACK_OFF_NANOS + topology.self() * RETRANSMIT_NANOS;
+        backOffUntilNanos = nowNanos + BACK_OFF_NANOS + topology.self() * BACK_OFF_PER_RANK_NANOS;
     }
 }

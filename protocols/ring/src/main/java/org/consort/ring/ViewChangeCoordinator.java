@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ViewChangeCoordinator {
 
-    private static final long RETRANSMIT_NANOS = 50_000_000L;
     private static final long ANSWER_TIMEOUT_NANOS = 2_000_000_000L;
 
     private final ViewChangeAcceptor acceptor;
@@ -155,7 +154,7 @@ final class ViewChangeCoordinator {
             settle(proposal, nowNanos);
         }
         if (!settled && nowNanos >= retransmitDueNanos) {
-            retransmitDueNanos = nowNanos + RETRANSMIT_NANOS;
+            retransmitDueNanos = nowNanos + ring.retransmitNanos();
             retransmit(nowNanos);
         }
     }

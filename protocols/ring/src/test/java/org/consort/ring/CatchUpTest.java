@@ -48,8 +48,8 @@ class CatchUpTest {
 
     private void hearOnlyTheOtherMember(long fromMillis, long toMillis) {
         for (long millis = fromMillis; millis < toMillis; millis += 20) {
-            monitor.onFrame(1);
-            monitor.tick(ResponseMonitor.Need.ALWAYS, millis * MILLI);
+            monitor.onFrame(1, MessageKind.PROBE);
+            monitor.tick(ResponseMonitor.Need.ALWAYS, false, millis * MILLI);
             catchUp.tick(millis * MILLI);
         }
     }

@@ -26,7 +26,18 @@ public final class RandomSchedules {
 
     /** The schedule of a seed; its protocol has no settings yet. */
     public static Schedule of(long seed) {
-        return new RandomSchedules(seed).draw(seed);
+        RandomSchedules schedules = new RandomSchedules(seed);
+        return schedules.draw(seed, schedules.random.chance(0.5) ? 3 : (int) schedules.random.between(1, MAX_MEMBERS));
+    }
+
+    /** Like {@link #of}, with 9 to 64 members. Each of them submits less, so that a run does not take too long. */
+    public static Schedule ofLargeGroup(long seed) {
+        RandomSchedules schedules = new RandomSchedules(seed);
+        int members = (int) schedules.random.between(9, schedules.random.chance(0.5) ? 16 : 64);
+        Schedule drawn = schedules.draw(seed, members);
+        Schedule.Load load = drawn.load();
+        return drawn.load(
+                new Schedule.Load(load.millis(), (load.gapMicros() + 10_000) * members, 200, load.atomicShare()));
     }
 
     /** The name of the n-th node, from 0: a to z, then aa, ab and so on. */
@@ -34,8 +45,7 @@ public final class RandomSchedules {
         return (n < LETTERS ? "" : name(n / LETTERS - 1)) + (char) ('a' + n % LETTERS);
     }
 
-    private Schedule draw(long seed) {
-        int members = random.chance(0.5) ? 3 : (int) random.between(1, MAX_MEMBERS);
+    private Schedule draw(long seed, int members) {
         for (int i = 0; i < members; i++) {
             names.add(name(i));
         }
@@ -94,7 +104,7 @@ public final class RandomSchedules {
     }
 
     private Fault joiner() {
-        if (names.size() < MAX_MEMBERS + 1) {
+        if (names.size() != MAX_MEMBERS + 1) {
             names.add(name(names.size()));
         }
         return new Fault.Join(names.get(names.size() - 1));

@@ -1,0 +1,145 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.consort.Delivery;
+import org.consort.View;
+import org.consort.quorum.QuorumFactory;
+import org.consort.ring.RingFactory;
+import org.consort.simulation.SilentMemberTest.Failure;
+import org.consort.spi.protocol.ProtocolFactory;
+import org.consort.testkit.check.Event;
+import org.consort.testkit.check.SubmissionTag;
+import org.consort.testkit.sim.Fault;
+import org.consort.testkit.sim.NetworkConditions;
+import org.consort.testkit.sim.ProtocolSim;
+import org.consort.testkit.sim.RandomSchedules;
+import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.Seeds;
+import org.consort.testkit.sim.TestedProtocol;
+import org.consort.testkit.sim.Trace;
+import org.consort.testkit.sim.VirtualClock;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Bare protocols with up to 64 members. */
+class LargeGroupTest {
+
+    private static final long NEVER_SUSPECTED_MILLIS = 600_000;
+
+    /** A hop takes 0.1 to 0.3 ms. A ring of 64 needs up to 192 hops until all members have delivered. */
+    private static final NetworkConditions LAN = new NetworkConditions(100_000, 300_000, 0, 0, 1 << 20);
+
+    static Stream<Arguments> silentMembers() {
+        List<Arguments> all = new ArrayList<>();
+        for (String type : List.of("ring", "quorum")) {
+            for (int size : new int[] {9, 32, 64}) {
+                for (Failure failure : List.of(Failure.PAUSE, Failure.DEAF, Failure.MUTE)) {
+                    List<List<Integer>> victims =
+                            List.of(List.of(0), List.of(size - 1), List.of(0, 1, 2), List.of(1, 3, 4, 8));
+                    all.add(Arguments.of(type, size, failure, victims.get(all.size() % victims.size())));
+                }
+            }
+        }
+        return Seeds.sample(all).stream();
+    }
+
+    @ParameterizedTest
+    @MethodSource("silentMembers")
+    void silent_members_delay_the_others_for_400_ms_at_most_and_return(
+            String type, int size, Failure failure, List<Integer> ranks) {
+        ProtocolSim sim = started(type, size);
+        List<String> victims = ranks.stream().map(RandomSchedules::name).toList();
+        List<String> others =
+                names(size).filter(name -> !victims.contains(name)).toList();
+        victims.stream().flatMap(victim -> failure.of(victim, others, 10_000)).forEach(sim::inject);
+        victims.forEach(victim -> sim.submit(victim, Delivery.ATOMIC));
+
+        assertDelivers(sim, others, 400);
+
+        sim.result().orThrow("LargeGroupTest");
+        assertEquals(List.of(), sim.history().all(Event.Installed.class));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ring, 16", "ring, 64", "quorum, 16", "quorum, 64"})
+    void the_frames_of_a_view_change_grow_linearly_even_if_all_members_are_slow(String type, int size) {
+        ProtocolSim sim = started(type, size);
+        long before = frames(sim) - sim.sends().get("a");
+        names(size).forEach(name -> sim.inject(new Fault.Slow(name, 8_000, 100_000)));
+        sim.inject(new Fault.Crash("a", true, -1));
+
+        assertTrue(
+                run(sim, 1_000, () -> sim.history().all(Event.Installed.class).size() == size - 1));
+
+        assertTrue(frames(sim) - before <= 40L * size, frames(sim) - before + " frames");
+        sim.result().orThrow("LargeGroupTest");
+    }
+
+    @Test
+    void a_view_change_does_not_wait_for_a_broken_link_that_the_ring_does_not_use() {
+        ProtocolSim sim = started("ring", 16);
+        sim.inject(new Fault.Cut("a", "m", 10_000));
+        sim.inject(new Fault.Crash("c", true, -1));
+
+        assertDelivers(sim, names(16).filter(name -> !name.matches("[acm]")).toList(), 400);
+        sim.result().orThrow("LargeGroupTest");
+    }
+
+    @FixedSeeds(6)
+    @Tag("full")
+    void random_schedules_have_no_violation(Seeds.Chunk seeds) {
+        seeds.forEach(RingRuns.MANY::pass);
+        seeds.forEach(RingRuns.MANY_BYPASS::pass);
+        seeds.forEach(QuorumRuns.MANY::pass);
+    }
+
+    private static ProtocolSim started(String type, int size) {
+        ProtocolFactory factory = type.equals("ring") ? new RingFactory() : new QuorumFactory();
+        Schedule idle = new Schedule(
+                size, size, View.Policy.MAJORITY, Map.of(), LAN, new Schedule.Load(0, 1_000, 100, 1), List.of());
+        ProtocolSim sim =
+                new ProtocolSim(new TestedProtocol(factory, left -> false, NEVER_SUSPECTED_MILLIS), idle, Trace.none());
+        sim.start();
+        run(sim, 200, () -> false);
+        return sim;
+    }
+
+    private static void assertDelivers(ProtocolSim sim, List<String> members, long millis) {
+        SubmissionTag tag = sim.submit("g", Delivery.ATOMIC);
+        long began = sim.clock().nowNanos();
+        run(
+                sim,
+                5 * millis,
+                () -> members.size()
+                        == sim.history().all(Event.Delivered.class).stream()
+                                .filter(each -> each.tag().equals(tag)
+                                        && members.contains(each.at().name()))
+                                .count());
+        long waited = (sim.clock().nowNanos() - began) / VirtualClock.MILLI;
+        assertTrue(waited <= millis, "waited for " + waited + " ms");
+    }
+
+    private static boolean run(ProtocolSim sim, long millis, BooleanSupplier until) {
+        return sim.until(sim.clock().nowNanos() + millis * VirtualClock.MILLI, until);
+    }
+
+    private static Stream<String> names(int size) {
+        return IntStream.range(0, size).mapToObj(RandomSchedules::name);
+    }
+
+    private static long frames(ProtocolSim sim) {
+        return sim.sends().values().stream().mapToLong(Long::longValue).sum();
+    }
+}
