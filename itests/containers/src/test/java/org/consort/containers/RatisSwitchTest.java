@@ -51,6 +51,10 @@ class RatisSwitchTest extends ContainerFixture {
             assertEquals(3 * 4 * ROUNDS, pauses.getCount());
             assertTrue(pauses.getMax() <= 1_000, pauses.toString());
         }
+        // A kill would leave the files of Aeron in shared memory.
+        for (TestHome home : homes) {
+            home.run("stop", "--force");
+        }
     }
 
     private void replaceLeader(LineLoad load) throws Exception {
