@@ -1043,6 +1043,52 @@ paths:
             application/json:
               schema: { $ref: "#/components/schemas/Job" }
         default: { $ref: "#/components/responses/Problem" }
+  /v1/groups/{group}/standby:
+    parameters:
+      - $ref: "#/components/parameters/group"
+    get:
+      operationId: listStandbyServices
+      summary: List the standby services
+      parameters:
+        - $ref: "#/components/parameters/read"
+      responses:
+        "200":
+          description: The services, sorted by name
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [services]
+                additionalProperties: false
+                properties:
+                  services:
+                    type: array
+                    items: { $ref: "#/components/schemas/StandbyService" }
+        default: { $ref: "#/components/responses/Problem" }
+  /v1/groups/{group}/standby/{service}/move:
+    parameters:
+      - $ref: "#/components/parameters/group"
+      - { name: service, in: path, required: true, schema: { type: string } }
+    post:
+      operationId: moveStandbyService
+      summary: Move a standby service to another candidate
+      security:
+        - token: []
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                to: { type: string, description: "A candidate. Defaults to the first one that is ready" }
+      responses:
+        "200":
+          description: The service is active at that candidate
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/StandbyService" }
+        default: { $ref: "#/components/responses/Problem" }
   /v1/groups/{group}/features:
     parameters:
       - $ref: "#/components/parameters/group"
@@ -1505,6 +1551,18 @@ components:
       properties:
         epoch: { type: integer }
         index: { type: integer }
+    StandbyService:
+      type: object
+      required: [service, state, ready, failed]
+      additionalProperties: false
+      properties:
+        service: { type: string }
+        state: { enum: [starting, active, stopping, down] }
+        holder: { type: string }
+        token: { type: string, description: "The holder's fencing token, in decimal digits" }
+        address: { type: string, description: "Empty if the service has no address" }
+        ready: { type: array, items: { type: string }, description: "The candidates that can take over" }
+        failed: { type: object, additionalProperties: { type: string }, description: "The candidates that are backing off, with the reasons" }
     Token:
       type: string
       description: A fencing token, as two numbers with a colon between them. Later holders have a greater second number

@@ -58,6 +58,8 @@ class CommandsTest {
         0 lock release % -> acked
         1 db drop t@ -> would be lost.* with --force
         0 db drop t@ --force -> REVISION
+        0 standby list -> SERVICE STATE HOLDER
+        1 standby move web --to b -> no standby service
         2 memory create m@ 4096 -> a size with a unit
         0 memory create m@ 4KiB -> acked
         0 memory list -> 4096

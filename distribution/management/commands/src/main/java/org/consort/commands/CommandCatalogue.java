@@ -17,6 +17,7 @@ public final class CommandCatalogue {
                     AgreementHandlers.commands(),
                     ServiceHandlers.commands(),
                     JobHandlers.commands(),
+                    StandbyHandlers.commands(),
                     FeatureHandlers.commands(),
                     DeploymentHandlers.commands())
             .flatMap(List::stream)

@@ -33,6 +33,7 @@ public final class Routes {
                 .flatMap(List::stream)
                 .forEach(route -> all.add(route.role(Role.WRITE)));
         JobHandlers.routes().forEach(route -> all.add(route.role(Role.OPERATE)));
+        all.addAll(StandbyHandlers.routes());
         all.addAll(FeatureHandlers.routes());
         all.addAll(new DeploymentHandlers().routes());
         all.addAll(more);

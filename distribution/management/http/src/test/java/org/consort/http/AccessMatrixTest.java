@@ -109,6 +109,8 @@ class AccessMatrixTest {
             WRITE     DELETE ~/agreements/{agreement}
             WRITE     POST ~/agreements/{agreement}/propose
             WRITE     POST ~/agreements/{agreement}/freeze
+            READ      GET ~/standby
+            OPERATE   POST ~/standby/{service}/move
             OPERATE   GET ~/jobs
             OPERATE   POST ~/jobs {"command":["true"]}
             OPERATE   GET ~/jobs/{job}
