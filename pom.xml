@@ -60,6 +60,7 @@
     <module>distribution/container/deployer</module>
     <module>distribution/management/http</module>
     <module>distribution/services/scheduler</module>
+    <module>distribution/services/standby</module>
     <module>distribution/services/etcd</module>
     <module>distribution/management/metrics</module>
     <module>distribution/management/console</module>
@@ -355,6 +356,11 @@
       <dependency>
         <groupId>org.consort</groupId>
         <artifactId>consort-scheduler</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
+        <artifactId>consort-standby</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

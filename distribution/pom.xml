@@ -97,6 +97,10 @@
       <groupId>org.consort</groupId>
       <artifactId>consort-scheduler</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-standby</artifactId>
+    </dependency>
     <!-- The bundle contains its libraries. -->
     <dependency>
       <groupId>org.consort</groupId>

@@ -10,6 +10,7 @@
         <include>org.consort:consort-launcher</include>
         <!-- For the command line. The container uses the copy in bundles/. -->
         <include>org.consort:consort-commands</include>
+        <include>org.consort:consort-standby</include>
         <include>org.jline:jline-reader</include>
         <include>org.jline:jline-terminal</include>
         <include>org.apache.felix:org.apache.felix.framework</include>
@@ -55,6 +56,7 @@
         <exclude>org.consort:consort-shell</exclude>
         <exclude>org.consort:consort-http</exclude>
         <exclude>org.consort:consort-scheduler</exclude>
+        <exclude>org.consort:consort-standby</exclude>
         <exclude>org.consort:consort-etcd</exclude>
         <exclude>org.consort:consort-metrics</exclude>
         <exclude>org.consort:consort-console</exclude>

@@ -72,6 +72,18 @@ final class Help {
           --keep-running  leave the group running at the end, and print how to reach it
           --plain         print plain lines, no live display
 
+        standby SERVICE [--address ADDRESS/PREFIX] [--device DEVICE] [--check COMMAND] [--fence COMMAND] [--name NAME] [--lease DURATION] [--start-timeout DURATION] [--check-timeout DURATION] [--stop-timeout DURATION] [--group GROUP] [--home DIR] [--at HOST:PORT] [--token FILE] -- PROGRAM...
+        Run a daemon on exactly one of the machines that run this command
+        The program must stay in the foreground. See docs/guide/standby.md.
+          --address        an IPv4 or IPv6 address on --device that moves with the daemon; needs root
+          --check          succeeds while the daemon works; runs every second
+          --fence          powers off $CONSORT_PREVIOUS, a holder that has not confirmed its stop
+          --name           of this candidate (the node's name)
+          --lease          how long the others wait for a silent holder (6s, the minimum)
+          --start-timeout  for the fence, and for the first successful check (60s)
+          --check-timeout  how long checks may fail or hang (5s)
+          --stop-timeout   between SIGTERM and SIGKILL (10s)
+
         prepare
         Create a class archive for this Java version, so that containers start faster
 
@@ -133,6 +145,7 @@ final class Help {
 
     static List<String> verbs() {
         return Stream.concat(COMMANDS.stream().map(Help::name), CommandCatalogue.verbs().stream())
+                .distinct()
                 .toList();
     }
 
@@ -145,9 +158,12 @@ final class Help {
     }
 
     static String of(String verb) {
+        String requests =
+                CommandCatalogue.of(verb).isEmpty() ? "" : CommandCatalogue.help("consort ", verb) + NODE_HELP;
         return entry(verb).isEmpty()
-                ? CommandCatalogue.help("consort ", verb) + NODE_HELP
+                ? requests
                 : "usage: consort " + entry(verb).replaceFirst("\n(.*)", "\n\n$1.") + "\n"
+                        + (requests.isEmpty() ? "" : "\n" + requests)
                         + (usage(verb).contains("--home") ? "\n" + HOME_HELP : "");
     }
 
@@ -164,7 +180,7 @@ final class Help {
             case "commands" -> verbs();
             case "options" -> List.copyOf(CommandLine.options(of(verb)).keySet());
             case "subcommands" ->
-                usage(verb).isEmpty()
+                CommandCatalogue.verbs().contains(verb)
                         ? CommandCatalogue.subcommands(verb)
                         : List.of(usage(verb)
                                 .replaceFirst("\\w+ ?\\[?([a-z|]*).*", "$1")

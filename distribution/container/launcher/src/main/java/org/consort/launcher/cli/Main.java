@@ -1,6 +1,7 @@
 package org.consort.launcher.cli;
 
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ public final class Main {
                 : Map.of("--version", "version", "--help", "help", "-h", "help")
                         .getOrDefault(words.get(0), words.get(0));
         List<String> rest = words.subList(Math.min(1, words.size()), words.size());
-        String usage = Help.usage(verb);
+        String usage = verb.equals("standby") && !isCandidate(rest) ? "" : Help.usage(verb);
         try {
             if (usage.isEmpty() && !CommandCatalogue.verbs().contains(verb)) {
                 throw new CommandException(
@@ -56,6 +57,8 @@ public final class Main {
                 // The script executes the output of 'run'.
                 System.out.print(verb.equals("run") ? "printf %s " + Lifecycle.quote(Help.of(verb)) : Help.of(verb));
                 return 0;
+            } else if (usage.startsWith("standby")) {
+                return standby(usage, rest);
             }
             return usage.isEmpty()
                     ? request(new CommandRunner(words, Help.NODE_OPTIONS))
@@ -65,7 +68,7 @@ public final class Main {
         } catch (IllegalArgumentException e) {
             System.err.println("consort: " + e.getMessage() + "; see 'consort " + verb + " --help'");
             // For the others, code 2 would mean that the container is running.
-            return usage.isEmpty() || verb.matches("backup|restore|log|doctor|sandbox|etcd")
+            return usage.isEmpty() || verb.matches("backup|restore|log|doctor|sandbox|etcd|standby")
                     ? CommandException.ERROR
                     : CommandException.FAILED;
         } catch (IOException e) {
@@ -163,6 +166,38 @@ public final class Main {
                         .orElseThrow(() -> new IOException(
                                 home + " belongs to another user, and has no HTTP API: run the command as that user"))
                 : new AdminSocket(home);
+    }
+
+    /** Whether the words after {@code standby} start a candidate. The other forms are requests to a node. */
+    private static boolean isCandidate(List<String> words) {
+        return !words.isEmpty()
+                && !CommandCatalogue.subcommands("standby").contains(words.get(0))
+                && (words.contains("--") || !words.get(0).startsWith("-"));
+    }
+
+    /** The candidate is an optional jar. */
+    private static int standby(String usage, List<String> words) throws IOException, ReflectiveOperationException {
+        // A mistyped subcommand, or a check without its quotes, must not start a program.
+        List<String> own = words.subList(0, Math.max(0, words.indexOf("--")));
+        if (new CommandLine(usage, own).operands(1).isEmpty()) {
+            throw new IllegalArgumentException("expected 'list', 'move SERVICE', or 'SERVICE -- PROGRAM'");
+        }
+        CommandLine line = new CommandLine(usage, words);
+        try {
+            Class.forName("org.consort.standby.Candidate")
+                    .getMethod("run", Endpoint.class, CommandLine.class)
+                    .invoke(null, endpoint(line), line);
+            return 0;
+        } catch (ClassNotFoundException e) {
+            throw new IOException("this command needs lib/consort-standby.jar: copy it from the distribution", e);
+        } catch (InvocationTargetException e) {
+            if (e.getCause() instanceof IOException failure) {
+                throw failure;
+            } else if (e.getCause() instanceof RuntimeException failure) {
+                throw failure;
+            }
+            throw e;
+        }
     }
 
     /** The demo is a jar of its own, because it is also a bundle. */

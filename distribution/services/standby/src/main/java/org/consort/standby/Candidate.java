@@ -1,0 +1,249 @@
+package org.consort.standby;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.consort.commands.CommandLine;
+import org.consort.commands.Endpoint;
+import org.consort.standby.ServiceLease.State;
+
+/** Competes for the lease on a service, and runs the daemon while it holds the lease. */
+public final class Candidate {
+
+    private static final long PERIOD_MILLIS = 500;
+    private static final long HANDOVER_PERIOD_MILLIS = 50;
+    private static final long MIN_BACKOFF_MILLIS = 2000;
+    private static final long MAX_BACKOFF_MILLIS = 60_000;
+    private static final String LOST = "the lease could not be renewed";
+
+    private final StandbySettings settings;
+    private final Guard.Launcher guards;
+    private final ServiceLease lease;
+    private final String name;
+    private final Semaphore wakeUp = new Semaphore(0);
+    private volatile boolean isLeaving;
+
+    private String failure = "";
+    private long backoffMillis;
+    private long retryAtMillis;
+    private String lastMessage = "";
+
+    /** Checks the arguments, the machine and the group. */
+    Candidate(Endpoint node, CommandLine line) throws IOException, InterruptedException {
+        settings = StandbySettings.of(line);
+        if (line.has("--at") && !line.has("--name")) {
+            throw new IllegalArgumentException("--at requires --name, because several candidates may share that node");
+        }
+        guards = Guard.Launcher.probe(settings);
+        StandbyTable table = new StandbyTable(node, line.value("--group"));
+        // Refuses an unsafe policy now, not only at the first takeover.
+        table.line();
+        name = line.value("--name").orElse(table.nodeName());
+        StandbySettings.checkName("candidate", name);
+        lease = new ServiceLease(table, settings, name, Uptime::millis);
+    }
+
+    /**
+     * Runs {@code consort standby SERVICE} until the JVM shuts down, and then hands the service over.
+     *
+     * @throws IllegalArgumentException if the arguments are invalid
+     * @throws IOException if this machine can't run the service, or the node does not answer at the start
+     */
+    public static void run(Endpoint node, CommandLine line) throws IOException, InterruptedException {
+        Candidate candidate = new Candidate(node, line);
+        Semaphore done = new Semaphore(0);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            candidate.leave();
+            done.acquireUninterruptibly();
+        }));
+        try {
+            candidate.compete();
+        } finally {
+            done.release();
+        }
+    }
+
+    /** Makes {@link #compete} stop the daemon and return. Any thread. */
+    void leave() {
+        isLeaving = true;
+        wakeUp.release();
+    }
+
+    void compete() throws IOException, InterruptedException {
+        while (!isLeaving) {
+            if (tryAcquire()) {
+                hold();
+            } else {
+                pause(lease.moveTarget().equals(Optional.of(name)) ? HANDOVER_PERIOD_MILLIS : PERIOD_MILLIS);
+            }
+        }
+        lease.withdraw();
+    }
+
+    private boolean tryAcquire() {
+        boolean isReady = Uptime.millis() >= retryAtMillis;
+        lease.report(isReady ? State.READY : State.FAILED, failure);
+        try {
+            if (!isReady) {
+                lease.observe();
+            } else if (lease.tryAcquire()) {
+                return true;
+            } else if (!lease.holder().isEmpty()) {
+                log("standing by; the holder is " + lease.holder());
+            }
+        } catch (IOException e) {
+            log("waiting for the group: " + e.getMessage());
+        }
+        return false;
+    }
+
+    /** Runs one term as the holder. */
+    private void hold() throws InterruptedException {
+        boolean isGone = true;
+        Optional<String> problem = Optional.empty();
+        lease.report(State.STARTING, "");
+        try {
+            if (takeOver()) {
+                Guard guard = guards.start(environment());
+                try {
+                    problem = supervise(guard);
+                } finally {
+                    isGone = guard.close();
+                    log(isGone ? "stopped" : "the guard has not confirmed the stop, so the lease must expire");
+                }
+            }
+        } catch (IOException e) {
+            problem = Optional.of(String.valueOf(e.getMessage()));
+        }
+        if (!lease.isHeld()) {
+            log(LOST);
+        } else if (problem.isPresent()) {
+            failure = problem.get();
+            backoffMillis = nextBackoffMillis(backoffMillis);
+            retryAtMillis = Uptime.millis() + backoffMillis;
+            log(failure + "; leaving the service to others for " + backoffMillis / 1000 + " s");
+        }
+        lease.end(isGone);
+    }
+
+    static long nextBackoffMillis(long lastMillis) {
+        return Math.min(MAX_BACKOFF_MILLIS, Math.max(MIN_BACKOFF_MILLIS, 2 * lastMillis));
+    }
+
+    /** Makes sure that all earlier holders have stopped. Returns whether the daemon may start. */
+    private boolean takeOver() throws IOException, InterruptedException {
+        while (lease.mustWait()) {
+            log("waiting for one lease, because the group may not know of an earlier holder");
+            if (!renewAfter(PERIOD_MILLIS) || isAskedToStop()) {
+                return false;
+            }
+        }
+        if (settings.fence().isPresent() && lease.unfenced().isPresent()) {
+            String previous = lease.unfenced().get();
+            // This process may be root, and must not pass on whatever the group contains.
+            StandbySettings.checkName("previous holder", previous);
+            log("fencing " + previous);
+            Map<String, String> environment = new HashMap<>(environment());
+            environment.put("CONSORT_PREVIOUS", previous);
+            if (!lease.isHeld() || !fence(settings.fence().get(), environment)) {
+                return false;
+            }
+        }
+        lease.activate();
+        return lease.isHeld();
+    }
+
+    private boolean fence(String command, Map<String, String> environment) throws IOException, InterruptedException {
+        try (ShellCommand fence = new ShellCommand(command, environment, settings.startTimeoutMillis())) {
+            while (fence.isPending()) {
+                if (!renewAfter(PERIOD_MILLIS) || isAskedToStop()) {
+                    return false;
+                }
+            }
+            if (!fence.hasSucceeded()) {
+                throw new IOException("the fence " + fence.result());
+            }
+            return true;
+        }
+    }
+
+    /** Runs the daemon until the term must end. Returns the reason if that is a failure. */
+    private Optional<String> supervise(Guard guard) throws IOException, InterruptedException {
+        log("starting " + settings.program().get(0) + " with token " + lease.token());
+        long startedMillis = Uptime.millis();
+        try (HealthCheck check = new HealthCheck(settings, environment())) {
+            do {
+                Optional<String> problem = guard.extend(lease.deadlineMillis());
+                if (problem.isPresent()) {
+                    return problem;
+                }
+                problem = check.poll();
+                if (problem.isPresent() || isAskedToStop()) {
+                    stop(guard);
+                    return problem;
+                } else if (check.hasPassed()) {
+                    lease.report(State.ACTIVE, "");
+                    if (Uptime.millis() - startedMillis > MAX_BACKOFF_MILLIS) {
+                        backoffMillis = 0;
+                    }
+                }
+            } while (renewAfter(PERIOD_MILLIS));
+        }
+        return Optional.empty();
+    }
+
+    /** Gives the daemon time to exit, and keeps the lease meanwhile. */
+    private void stop(Guard guard) throws IOException, InterruptedException {
+        log("stopping" + lease.moveTarget().map(to -> ", to move to " + to).orElse(""));
+        lease.report(State.STOPPING, "");
+        guard.terminate();
+        long killAtMillis = Uptime.millis() + settings.stopTimeoutMillis();
+        while (renewAfter(HANDOVER_PERIOD_MILLIS)
+                && guard.extend(lease.deadlineMillis()).isEmpty()) {
+            if (Uptime.millis() >= killAtMillis) {
+                log("killing the daemon, because it has not exited within --stop-timeout");
+                return;
+            }
+        }
+    }
+
+    /** Returns whether the lease is still held. */
+    private boolean renewAfter(long millis) throws InterruptedException {
+        pause(millis);
+        try {
+            lease.renew();
+        } catch (IOException e) {
+            // The deadline stays where it was.
+            log("cannot renew the lease: " + e.getMessage());
+        }
+        return lease.isHeld();
+    }
+
+    private boolean isAskedToStop() {
+        return isLeaving || lease.moveTarget().isPresent();
+    }
+
+    private void pause(long millis) throws InterruptedException {
+        var unused = wakeUp.tryAcquire(millis, TimeUnit.MILLISECONDS);
+    }
+
+    private Map<String, String> environment() {
+        return Map.of(
+                "CONSORT_SERVICE", settings.service(),
+                "CONSORT_CANDIDATE", name,
+                "CONSORT_TOKEN", Long.toString(lease.token()));
+    }
+
+    private void log(String message) {
+        if (!message.equals(lastMessage)) {
+            lastMessage = message;
+            System.err.println(Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + settings.service() + " at " + name
+                    + ": " + message.replaceAll("\\p{Cc}", "."));
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package org.consort.standby;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Repeats {@code --check} for one run of the daemon. Without that option, the daemon is always healthy. */
+final class HealthCheck implements AutoCloseable {
+
+    private final StandbySettings settings;
+    private final Map<String, String> environment;
+    private @Nullable ShellCommand running;
+    private long toleratedUntilMillis;
+    private boolean hasPassed;
+
+    HealthCheck(StandbySettings settings, Map<String, String> environment) {
+        this.settings = settings;
+        this.environment = environment;
+        this.toleratedUntilMillis = Uptime.millis() + settings.startTimeoutMillis();
+        this.hasPassed = settings.check().isEmpty();
+    }
+
+    /** Starts a check, or collects its result. Returns a reason if checks have failed for too long. */
+    Optional<String> poll() throws IOException {
+        if (running == null && settings.check().isPresent()) {
+            running = new ShellCommand(settings.check().get(), environment, settings.checkTimeoutMillis());
+        } else if (running != null && !running.isPending()) {
+            try (ShellCommand finished = running) {
+                running = null;
+                if (finished.hasSucceeded()) {
+                    hasPassed = true;
+                    toleratedUntilMillis = Uptime.millis() + settings.checkTimeoutMillis();
+                } else if (Uptime.millis() >= toleratedUntilMillis) {
+                    return Optional.of("the check " + finished.result());
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Whether the daemon has finished starting. */
+    boolean hasPassed() {
+        return hasPassed;
+    }
+
+    @Override
+    public void close() {
+        if (running != null) {
+            running.close();
+        }
+    }
+}

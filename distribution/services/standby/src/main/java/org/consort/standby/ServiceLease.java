@@ -1,0 +1,231 @@
+package org.consort.standby;
+
+import static org.consort.standby.StandbyTable.step;
+import static org.consort.standby.StandbyTable.text;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import org.consort.standby.StandbyTable.Row;
+
+/**
+ * One candidate's side of the lease on a service. Not thread-safe.
+ *
+ * <p>The holder rewrites the service's row again and again. Its deadline counts from when it <em>sent</em> the last acknowledged write. The other
+ * candidates count the lease from when they <em>received</em> that revision, and claim the row only if it has not changed by then. So the deadline
+ * passes first, however long messages take. Clocks need not agree, but their rates must be within 1 %.
+ */
+final class ServiceLease {
+
+    /** Time for the daemon to die and for the kernel to remove the address. With the drift, it is 2 s of the default lease. */
+    private static final long STOP_MARGIN_MILLIS = 1940;
+
+    private static final String HOLDER = "holder";
+    private static final String CLAIM = "claim";
+    private static final String LEASE_MILLIS = "leaseMillis";
+
+    /** The candidate that was last allowed to start the daemon, until it confirms that the daemon has stopped. */
+    private static final String RUNNING = "running";
+
+    /** The line in which the daemon was last allowed to start. In another line, the row may be out of date. */
+    private static final String LINE = "line";
+
+    /** What {@code standby list} shows. No decision about the lease depends on it. */
+    enum State {
+        READY,
+        FAILED,
+        STARTING,
+        ACTIVE,
+        STOPPING
+    }
+
+    private final StandbyTable table;
+    private final StandbySettings settings;
+    private final String name;
+    private final LongSupplier clockMillis;
+    private final String holderKey;
+    private final String candidateKey;
+
+    private State state = State.READY;
+    private String failure = "";
+
+    private Row row = new Row(0, Map.of());
+    private Row move = row;
+    private long receivedMillis;
+    private long unchangedSinceMillis;
+    private long longestLeaseMillis;
+
+    private String claim = "";
+    private String line = "";
+    private long token;
+    private long deadlineMillis;
+    private long notBeforeMillis;
+    private boolean mayRelease;
+
+    ServiceLease(StandbyTable table, StandbySettings settings, String name, LongSupplier clockMillis) {
+        this.table = table;
+        this.settings = settings;
+        this.name = name;
+        this.clockMillis = clockMillis;
+        this.holderKey = "holder/" + settings.service();
+        this.candidateKey = "candidate/" + settings.service() + "/" + name;
+        this.longestLeaseMillis = settings.leaseMillis();
+    }
+
+    /** Sets what the following requests publish about this candidate. */
+    void report(State newState, String newFailure) {
+        state = newState;
+        failure = newFailure;
+    }
+
+    /** Reads the row while this candidate does not hold the lease. Releases its last claim, if its daemon is known not to run. */
+    void observe() throws IOException {
+        commit(List.of());
+        if (mayRelease && row.get(CLAIM).equals(claim) && !holder().isEmpty()) {
+            write(ifSameValue(), Map.of(HOLDER, "", RUNNING, unfenced().orElse("")));
+        }
+    }
+
+    /** Claims the lease if it was released or has expired. The daemon must not start before {@link #activate}. */
+    boolean tryAcquire() throws IOException {
+        observe();
+        boolean isOffered = holder().isEmpty() && moveTarget().orElse(name).equals(name);
+        if (!isOffered && clockMillis.getAsLong() < unchangedSinceMillis + rowLeaseMillis()) {
+            return false;
+        }
+        claim = UUID.randomUUID().toString();
+        // A claim whose outcome stays unknown starts no daemon.
+        mayRelease = true;
+        long sentMillis = clockMillis.getAsLong();
+        if (!write(
+                step("ifRevision", holderKey, Map.of("revision", row.revision())),
+                Map.of(HOLDER, name, CLAIM, claim, LEASE_MILLIS, Long.toString(settings.leaseMillis())))) {
+            return false;
+        }
+        // After the claim, so that the line can't be older than the claim's.
+        line = table.line().orElseThrow(() -> new IOException("the node has left the group"));
+        notBeforeMillis = receivedMillis + (line.equals(row.get(LINE)) ? 0 : longestLeaseMillis);
+        deadlineMillis = sentMillis + holdMillis();
+        token = row.revision();
+        mayRelease = false;
+        return true;
+    }
+
+    /** Whether a holder that the group has forgotten could still be running. */
+    boolean mustWait() {
+        return clockMillis.getAsLong() < notBeforeMillis;
+    }
+
+    /** The earlier holder that has not confirmed that its daemon has stopped, unless that is this candidate. */
+    Optional<String> unfenced() {
+        return Optional.of(row.get(RUNNING)).filter(other -> !other.isEmpty() && !other.equals(name));
+    }
+
+    /** Renews the lease, and records that all earlier holders have stopped. If the lease is then held, the daemon may start. */
+    void activate() throws IOException {
+        renew(Map.of(RUNNING, name, LINE, line));
+    }
+
+    /** Moves the deadline, or finds that the lease is lost. */
+    void renew() throws IOException {
+        renew(Map.of());
+    }
+
+    private void renew(Map<String, String> changes) throws IOException {
+        long sentMillis = clockMillis.getAsLong();
+        // A lease that has lapsed stays lost: there may have been another holder in a part of the history that the
+        // group has lost.
+        boolean isRenewed = isHeld() && write(ifSameValue(), changes) && isHeld();
+        deadlineMillis = isRenewed ? sentMillis + holdMillis() : 0;
+    }
+
+    /** Stops holding the lease. If the daemon and the address are known to be gone, {@link #observe} releases it. Otherwise it must expire. */
+    void end(boolean isGone) {
+        deadlineMillis = 0;
+        mayRelease = isGone;
+    }
+
+    /** Removes this candidate from the list. */
+    void withdraw() throws IOException {
+        observe();
+        table.commit(List.of(step("delete", candidateKey, Map.of())));
+    }
+
+    boolean isHeld() {
+        return clockMillis.getAsLong() < deadlineMillis;
+    }
+
+    /** When the daemon must be killed. */
+    long deadlineMillis() {
+        return deadlineMillis;
+    }
+
+    /** The fencing token, which is greater than that of every earlier holder. */
+    long token() {
+        return token;
+    }
+
+    /** The holder as last read; empty if there was none. */
+    String holder() {
+        return row.get(HOLDER);
+    }
+
+    /** The candidate that an operator wants to follow the current holder. */
+    Optional<String> moveTarget() {
+        return Optional.of(move.get("to"))
+                .filter(to -> !to.isEmpty() && move.get(CLAIM).equals(row.get(CLAIM)));
+    }
+
+    private long holdMillis() {
+        return settings.leaseMillis() * 99 / 100 - STOP_MARGIN_MILLIS;
+    }
+
+    private long rowLeaseMillis() {
+        return row.revision() == 0 ? 0 : Long.parseLong(row.get(LEASE_MILLIS));
+    }
+
+    /** Not the revision, because a renewal with an unknown outcome may have changed that. */
+    private Map<String, Object> ifSameValue() {
+        return step("ifValue", holderKey, Map.of("text", text(row.fields())));
+    }
+
+    private boolean write(Map<String, Object> condition, Map<String, String> changes) throws IOException {
+        Map<String, Object> fields = new HashMap<>(row.fields());
+        fields.putAll(changes);
+        return commit(List.of(condition, step("put", holderKey, Map.of("text", text(fields)))));
+    }
+
+    /** Each transaction also publishes this candidate's state, and reads the service's rows. */
+    private boolean commit(List<Map<String, Object>> first) throws IOException {
+        String status = text(Map.of(
+                "state", state.name().toLowerCase(Locale.ROOT),
+                "failure", failure,
+                "token", Long.toString(token),
+                "address", settings.address()));
+        List<Map<String, Object>> steps = new ArrayList<>(first);
+        steps.add(step("put", candidateKey, Map.of("text", status, "timeToLiveMillis", settings.leaseMillis())));
+        steps.add(step("get", holderKey, Map.of()));
+        steps.add(step("get", "move/" + settings.service(), Map.of()));
+        Optional<List<Row>> rows = table.commit(steps);
+        rows.ifPresent(read -> received(read.get(0), read.get(1)));
+        return rows.isPresent();
+    }
+
+    private void received(Row newRow, Row newMove) {
+        long nowMillis = clockMillis.getAsLong();
+        // After an outage of the whole group, the old holder gets time to release the lease, so that it is not fenced.
+        if (newRow.revision() != row.revision() || nowMillis - receivedMillis > holdMillis()) {
+            unchangedSinceMillis = nowMillis;
+        }
+        receivedMillis = nowMillis;
+        row = newRow;
+        move = newMove;
+        longestLeaseMillis = Math.max(longestLeaseMillis, rowLeaseMillis());
+    }
+}

@@ -1,0 +1,49 @@
+package org.consort.standby;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/** One run of a check or a fence. It runs in the background, because the lease must be renewed meanwhile. */
+final class ShellCommand implements AutoCloseable {
+
+    private final Process process;
+    private final long deadlineMillis;
+
+    ShellCommand(String command, Map<String, String> environment, long timeoutMillis) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder("sh", "-c", command)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.INHERIT);
+        builder.environment().putAll(environment);
+        deadlineMillis = Uptime.millis() + timeoutMillis;
+        process = builder.start();
+        process.getOutputStream().close();
+    }
+
+    /** Whether it has neither ended nor timed out. */
+    boolean isPending() {
+        return process.isAlive() && Uptime.millis() < deadlineMillis;
+    }
+
+    boolean hasSucceeded() {
+        return !process.isAlive() && process.exitValue() == 0;
+    }
+
+    /** How it has ended, for a message. */
+    String result() {
+        return process.isAlive() ? "timed out" : "exited with code " + process.exitValue();
+    }
+
+    @Override
+    public void close() {
+        killTree(process);
+    }
+
+    static void killTree(Process process) {
+        if (process.isAlive()) {
+            List<ProcessHandle> descendants = process.descendants().toList();
+            process.toHandle().destroyForcibly();
+            descendants.forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package org.consort.standby;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.consort.commands.CommandException;
+import org.consort.commands.Endpoint;
+import org.consort.commands.Json;
+import org.consort.commands.Problem;
+
+/**
+ * The table of the standby services, through the API of one node. After an {@link IOException}, a request may or may not be executed, and can be
+ * repeated. A {@link CommandException} needs an operator.
+ */
+final class StandbyTable {
+
+    /** Only operators can write to a table with this prefix, and it has room even if the database is full. */
+    private static final String NAME = "objects.standby";
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
+
+    private final Endpoint node;
+    private final String group;
+
+    /** A row with a JSON object. A missing row has revision 0, and a missing field is empty. */
+    record Row(long revision, Map<String, Object> fields) {
+
+        String get(String field) {
+            return Objects.toString(fields.get(field), "");
+        }
+    }
+
+    /** Connects to the group of this name, or to the node's only group. */
+    StandbyTable(Endpoint node, Optional<String> name) throws IOException {
+        this.node = node;
+        List<String> names = objects(send("GET", "", Map.of()), "groups").stream()
+                .map(each -> String.valueOf(each.get("name")))
+                .toList();
+        this.group = name.or(() -> names.size() == 1 ? Optional.of(names.get(0)) : Optional.empty())
+                .filter(names::contains)
+                .orElseThrow(() -> new IOException(
+                        names.isEmpty()
+                                ? "the node is not in any group: run 'consort status' to see why"
+                                : "specify one of the node's groups with --group: " + String.join(", ", names)));
+    }
+
+    String nodeName() throws IOException {
+        return String.valueOf(send("GET", "/" + group, Map.of()).get("self"));
+    }
+
+    /** The line of the group's history, which changes whenever acknowledged writes may have been lost. Empty until the node has joined. */
+    Optional<String> line() throws IOException {
+        if (!(send("GET", "/" + group, Map.of()).get("view") instanceof Map<?, ?> view)) {
+            return Optional.empty();
+        } else if (!String.valueOf(view.get("policy")).matches("(?i)majority|static")) {
+            throw new CommandException(
+                    CommandException.FAILED,
+                    "group '" + group + "' has the policy 'last-survivor', so both sides of a partition would run the"
+                            + " daemon: use a group with the policy 'majority' or 'static'");
+        }
+        return Optional.of(String.valueOf(view.get("line")));
+    }
+
+    /** Executes a transaction, and returns the rows that it reads. Returns empty if a condition does not hold. */
+    Optional<List<Row>> commit(List<Map<String, Object>> steps) throws IOException {
+        Map<String, Object> response = send("POST", "/" + group + "/transactions", Map.of("steps", steps));
+        if ("NO_SUCH_TABLE".equals(response.get("reason"))) {
+            send("PUT", "/" + group + "/tables/" + NAME, Map.of("quotaBytes", 1L << 20));
+            return commit(steps);
+        } else if (!response.containsKey("rows")) {
+            return Optional.empty();
+        }
+        List<Row> rows = new ArrayList<>();
+        for (Map<?, ?> row : objects(response, "rows")) {
+            rows.add(
+                    row.get("revision") instanceof Number revision
+                            ? new Row(revision.longValue(), Json.parse(String.valueOf(row.get("text"))))
+                            : new Row(0, Map.of()));
+        }
+        return Optional.of(rows);
+    }
+
+    /** A step of a transaction, as {@code docs/reference/http.md} describes it. */
+    static Map<String, Object> step(String verb, String key, Map<String, ?> arguments) {
+        Map<String, Object> step = new HashMap<>(arguments);
+        step.putAll(Map.of("do", verb, "table", NAME, "key", key));
+        return step;
+    }
+
+    /** The value of a row. Equal fields give equal values. */
+    static String text(Map<String, ?> fields) {
+        return new String(Json.write(new TreeMap<>(fields)), StandardCharsets.UTF_8);
+    }
+
+    private Map<String, Object> send(String method, String path, Map<String, ?> body) throws IOException {
+        StringBuilder text = new StringBuilder();
+        int status = node.send(
+                new Endpoint.Request(
+                        method,
+                        "/v1/groups" + path,
+                        body.isEmpty() ? Optional.empty() : Optional.of(Json.write(body)),
+                        Optional.empty(),
+                        Optional.of(TIMEOUT)),
+                text::append);
+        if (status == Problem.UNAUTHORIZED || status == Problem.FORBIDDEN) {
+            throw new CommandException(
+                    CommandException.FAILED,
+                    "the node refuses access: run this command as the owner of its home or as root, or use --at and"
+                            + " --token with a token of the role 'operate'");
+        }
+        try {
+            Map<String, Object> response = Json.parse(text.toString());
+            if (status != Endpoint.OK
+                    && !String.valueOf(response.get("reason")).matches("CONFLICT|NO_SUCH_TABLE|TABLE_EXISTS")) {
+                throw new IOException(String.valueOf(response.get("detail")));
+            }
+            return response;
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the response of " + node + " (status " + status + ") is not complete JSON", e);
+        }
+    }
+
+    private static List<Map<?, ?>> objects(Map<String, Object> response, String field) {
+        return ((List<?>) response.getOrDefault(field, List.of()))
+                .stream().<Map<?, ?>>map(each -> (Map<?, ?>) each).toList();
+    }
+}

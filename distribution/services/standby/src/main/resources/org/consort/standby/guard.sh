@@ -1,0 +1,117 @@
+# shellcheck shell=bash
+# Runs a daemon and holds its address until a deadline, whatever happens to the JVM. This is process 1 of a PID namespace, so the
+# kernel kills the daemon and all its children when this script ends.
+#
+#   arguments  probe|run ADDRESS DEVICE PROGRAM...; ADDRESS and DEVICE may be empty
+#   input      lines with a deadline, in milliseconds of /proc/uptime, or 'stop' to send SIGTERM. The end of the input kills the daemon
+#   output     'ok' for each deadline, or why the service can't continue
+#   exit code  0 only if the daemon and the address are gone; 3 if the probe finds a problem
+#
+# While the daemon runs, process 1 waits only for its input. Everything else that could block runs in the background.
+unset CONSORT_GUARD
+mode=$1 address=$2 device=$3
+shift 3
+# Outside its own namespace, 'kill -1' would hit all processes of the user.
+[ $$ = 1 ] || exit 1
+
+if [[ $address == *:* ]]; then
+    # Outgoing connections avoid an address that is not preferred. The metric keeps its route apart from that of the permanent address.
+    options=(nodad metric 2048)
+    announce=(ndptool -t na -U -i "$device" -T "${address%/*}" send)
+    package=libndp-tools
+else
+    options=()
+    announce=(arping -q -U -c 1 -I "$device" "${address%/*}")
+    package=iputils-arping
+fi
+
+refuse() {
+    echo "$*"
+    exit 3
+}
+
+probe() {
+    [ -x "$(type -P -- "$1")" ] || refuse "cannot execute '$1': install it, or give its full path"
+    [ "$address" ] || return 0
+    type -P ip >/dev/null || refuse "--address needs the program ip: install iproute2"
+    type -P "${announce[0]}" >/dev/null || refuse "--address needs the program ${announce[0]}: install $package"
+    ip link show dev "$device" &>/dev/null || refuse "there is no device '$device': 'ip link' lists the devices"
+    ip address show to "$address" &>/dev/null || refuse "'$address' is not a valid address: use one like 10.0.0.50/24 or fd00::50/64"
+    [ -z "$(ip -o address show to "${address%/*}" permanent)" ] ||
+        refuse "${address%/*} is a permanent address of this machine: remove it from the network configuration, or choose another one"
+    local cap_net_raw=13
+    [[ $(</proc/self/status) =~ CapEff:.([0-9a-f]+) ]]
+    { ((16#${BASH_REMATCH[1]} >> cap_net_raw & 1)) && ip link set dev "$device" 2>/dev/null; } ||
+        refuse "--address needs the capabilities CAP_NET_ADMIN and CAP_NET_RAW: run this command as root on the host, or grant them"
+}
+
+# Succeeds if more than $1 ms remain until the deadline, and sets left_ms.
+remains() {
+    local uptime
+    read -r uptime _ </proc/uptime && (((left_ms = deadline_ms - 10#${uptime/./}0) > $1))
+}
+
+# The kernel removes the address when its lifetime ends. That counts from whenever 'ip' gets to run, so a slow call is repeated.
+refresh_address() {
+    [ "$address" ] || return 0
+    [[ $(ip -o link show dev "$device") == *LOWER_UP* ]] || refuse "the device $device is down"
+    while :; do
+        remains 1000 || refuse "the lease was renewed too late"
+        ip address replace "$address" dev "$device" valid_lft $((left_ms / 1000)) preferred_lft 0 "${options[@]}" ||
+            refuse "cannot set the address $address"
+        remains $((left_ms - 500)) && break
+    done
+    # Neighbours may miss an announcement, or be cut off at the time.
+    if ((!is_stopping && (renewals < 5 || renewals % 10 == 0))); then
+        "${announce[@]}" >&2 &
+    fi
+}
+
+# Not 'kill -0 -1', which also finds the zombies that process 1 does not reap while it reads.
+are_others_running() {
+    local file stat
+    for file in /proc/[0-9]*/stat; do
+        read -r stat <"$file" && [[ $stat != "1 "* && $stat != "$BASHPID "* && $stat != *") Z "* ]] && return
+    done
+}
+
+run_daemon() {
+    trap is_stopping=1 TERM
+    # Background commands would inherit these signals as ignored.
+    (trap - INT QUIT && remains 0 && exec -- "$@" >&3 2>&3 3>&-)
+    local code=$?
+    # A start script may exit before the daemon that it has started.
+    while ((is_stopping)) && are_others_running; do
+        sleep 0.01
+    done
+    echo "the daemon exited with code $code"
+}
+
+if [ "$mode" = probe ]; then
+    probe "$1"
+    exit
+fi
+
+# The shell's own reports of killed processes would only confuse.
+exec 3>&2 2>/dev/null
+renewals=0 is_stopping=0
+read -r deadline_ms || exit 0
+{ refresh_address 2>&3 && echo ok && run_daemon "$@"; } </dev/null &
+while remains 0 && printf -v timeout_s %d.%03d $((left_ms / 1000)) $((left_ms % 1000)) && read -r -t "$timeout_s" request; do
+    if [ "$request" = stop ]; then
+        is_stopping=1
+        kill -TERM -1
+        kill -CONT -1
+    else
+        deadline_ms=$request renewals=$((renewals + 1))
+        { refresh_address 2>&3 && echo ok; } &
+    fi
+done
+
+while kill -KILL -1; do
+    sleep 0.01
+done
+if [ "$address" ]; then
+    ip address delete "$address" dev "$device"
+    found=$(ip -o address show to "${address%/*}") && [ -z "$found" ]
+fi

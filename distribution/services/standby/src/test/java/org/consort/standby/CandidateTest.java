@@ -1,0 +1,179 @@
+package org.consort.standby;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import org.consort.commands.Endpoint;
+import org.consort.internal.Daemons;
+import org.consort.junit.ConsortExtension;
+import org.consort.processes.Await;
+import org.consort.processes.Program;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real guards and daemons, which need Linux with PID namespaces. {@code .ci/outside standby} adds addresses and network faults. */
+@Tag("full")
+class CandidateTest {
+
+    @RegisterExtension
+    final ConsortExtension consort = ConsortExtension.withMembers(1);
+
+    @TempDir
+    Path folder;
+
+    private final Map<Candidate, FutureTask<Boolean>> candidates = new HashMap<>();
+    private Endpoint node;
+
+    @BeforeEach
+    void connect() {
+        node = Fixture.endpoint(consort.group("a"));
+    }
+
+    @AfterEach
+    void leave() throws Exception {
+        candidates.keySet().forEach(Candidate::leave);
+        for (FutureTask<Boolean> task : candidates.values()) {
+            task.get();
+        }
+    }
+
+    /** Writes the row of a service that has run before, so that no test waits for a lease. */
+    private void released(String unfenced) {
+        String row = StandbyTable.text(Map.of(
+                "leaseMillis",
+                "6000",
+                "running",
+                unfenced,
+                "line",
+                Long.toHexString(consort.group("a").view().line())));
+        Fixture.run(node, "db create objects.standby");
+        Fixture.run(node, "db put objects.standby holder/web " + row);
+    }
+
+    private void start(String name, String script, String... options) throws Exception {
+        List<String> words = new ArrayList<>(List.of(options));
+        words.addAll(List.of("web", "--name", name, "--", "sh", "-c", inFolder(script)));
+        Candidate candidate = new Candidate(node, Fixture.line(words.toArray(String[]::new)));
+        FutureTask<Boolean> task = new FutureTask<>(() -> {
+            candidate.compete();
+            return true;
+        });
+        candidates.put(candidate, task);
+        Daemons.start(task, name);
+    }
+
+    private String inFolder(String script) {
+        return "cd '" + folder + "'; " + script;
+    }
+
+    private void awaitListed(String pattern) throws Exception {
+        Await.until(
+                pattern,
+                () -> Fixture.run(node, "standby list").matches(".*" + pattern + ".*"),
+                () -> Fixture.run(node, "standby list"));
+    }
+
+    @Test
+    void a_move_lets_the_daemon_finish_before_the_next_one_starts() throws Exception {
+        released("");
+        start(
+                "a",
+                "(trap 'sleep 0.7; echo a >>log; exit' TERM; touch a; sleep 600); true",
+                "--stop-timeout=1m",
+                "--check",
+                inFolder("test -e a"));
+        awaitListed("active a");
+        start("b", "echo $CONSORT_TOKEN >>log; touch b; sleep 600", "--check", inFolder("test -e b"));
+        awaitListed("active a - \\d+ b");
+
+        String token = Fixture.run(node, "standby move web").replaceFirst(".* active b - ", "");
+
+        assertEquals(List.of("a", token), Files.readAllLines(folder.resolve("log")));
+    }
+
+    @Test
+    void a_daemon_that_exits_is_restarted_after_a_backoff() throws Exception {
+        released("");
+        start("a", "mkdir once 2>/dev/null && exit 7; touch a; sleep 600", "--check", inFolder("test -e a"));
+
+        awaitListed("down.* a=the daemon exited with code 7");
+        awaitListed("active a");
+    }
+
+    @Test
+    void a_daemon_whose_check_fails_is_killed_even_if_it_ignores_sigterm() throws Exception {
+        released("");
+        start("a", "trap '' TERM; sleep 600", "--check=false", "--start-timeout=1ms", "--stop-timeout=100ms");
+
+        awaitListed("down.* a=the check exited with code 1");
+    }
+
+    @Test
+    void no_daemon_starts_until_a_fence_has_succeeded() throws Exception {
+        released("old");
+        start("a", "touch a", "--fence=sleep 600", "--start-timeout=1ms");
+        awaitListed("a=the fence timed out");
+        start("b", "sleep 600", "--fence", inFolder("echo $CONSORT_PREVIOUS >>log"));
+        awaitListed("active b");
+
+        assertEquals(List.of("old"), Files.readAllLines(folder.resolve("log")));
+        assertFalse(Files.exists(folder.resolve("a")));
+    }
+
+    /** Starts a daemon with a child that leaves its session, and returns that child. */
+    private static ProcessHandle startDaemon(Guard guard) {
+        assertEquals(Optional.empty(), guard.extend(Uptime.millis() + 120_000));
+        Await.until("the child runs", () -> child().isPresent());
+        return child().orElseThrow();
+    }
+
+    private static Optional<ProcessHandle> child() {
+        return ProcessHandle.current()
+                .descendants()
+                .filter(each -> each.info().commandLine().orElse("").endsWith("/sleep 601"))
+                .findFirst();
+    }
+
+    private static Guard guard() throws Exception {
+        return Guard.Launcher.probe(
+                        StandbySettings.of(Fixture.line("web", "--", "sh", "-c", "setsid -f sleep 601; sleep 600")))
+                .start(Map.of());
+    }
+
+    @Test
+    void the_guard_kills_all_processes_of_the_daemon_at_the_deadline() throws Exception {
+        Guard guard = guard();
+        ProcessHandle child = startDaemon(guard);
+
+        guard.extend(Uptime.millis() + 300);
+
+        Await.until("the child is dead", () -> !child.isAlive());
+        assertTrue(guard.close());
+    }
+
+    @Test
+    void a_frozen_guard_is_killed_and_confirms_nothing() throws Exception {
+        Guard guard = guard();
+        ProcessHandle child = startDaemon(guard);
+        Program.of("sh", "-c", "kill -STOP " + child.parent().orElseThrow().pid())
+                .run()
+                .expect(0);
+
+        assertEquals(Optional.of("the guard has ended"), guard.extend(Uptime.millis()));
+        assertFalse(guard.close());
+        Await.until("the child is dead", () -> !child.isAlive());
+    }
+}

@@ -1,0 +1,39 @@
+package org.consort.standby;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import org.consort.Group;
+import org.consort.commands.CommandLine;
+import org.consort.commands.CommandRunner;
+import org.consort.commands.Endpoint;
+import org.consort.commands.LocalEndpoint;
+import org.consort.commands.NodeServices;
+
+/** Takes the launcher's place. */
+final class Fixture {
+
+    private Fixture() {}
+
+    static CommandLine line(String... words) {
+        return new CommandLine(
+                "[--address A] [--device D] [--check C] [--fence C] [--lease D] [--name N] [--start-timeout D] [--stop-timeout D]",
+                List.of(words));
+    }
+
+    static Endpoint endpoint(Group group) {
+        NodeServices services = new NodeServices();
+        services.addGroup(group);
+        return new LocalEndpoint(services, () -> false);
+    }
+
+    /** Runs a command, and returns its output with single spaces. */
+    static String run(Endpoint node, String command) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        new CommandRunner(List.of(command.split(" ")), "")
+                .run(node, Path.of(""), new PrintStream(out, true, StandardCharsets.UTF_8));
+        return out.toString(StandardCharsets.UTF_8).replaceAll("\\s+", " ").strip();
+    }
+}

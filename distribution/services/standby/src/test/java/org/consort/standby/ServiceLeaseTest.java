@@ -1,0 +1,275 @@
+package org.consort.standby;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import org.consort.commands.CommandException;
+import org.consort.commands.Endpoint;
+import org.consort.database.Database;
+import org.consort.database.Key;
+import org.consort.internal.Daemons;
+import org.consort.junit.ConsortExtension;
+import org.consort.processes.Await;
+import org.consort.standby.ServiceLease.State;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Candidates with a virtual clock, on a real database. In each test, {@code a} has just started its daemon. */
+class ServiceLeaseTest {
+
+    private static final String TABLE = "objects.standby";
+    private static final Key ROW = Key.of("holder/web");
+
+    private String policy = "majority";
+
+    @RegisterExtension
+    final ConsortExtension consort =
+            ConsortExtension.withMembers(1).settings(settings -> settings.with("policy", policy));
+
+    private interface Fault {
+        void strike() throws IOException;
+    }
+
+    private long nowMillis = 1;
+    private int repliesUntilFault;
+    private Fault fault = () -> {};
+    private Endpoint node;
+    private ServiceLease a;
+    private ServiceLease b;
+
+    @BeforeEach
+    void start_at_a() throws IOException {
+        node = Fixture.endpoint(consort.group("a"));
+        a = candidate("a", "6s");
+        b = candidate("b", "6s");
+        assertEquals(6000, millisUntilStart(a));
+    }
+
+    private ServiceLease candidate(String name, String lease) throws IOException {
+        Endpoint link = (request, lines) -> {
+            int status = node.send(request, lines);
+            if (--repliesUntilFault == 0) {
+                fault.strike();
+            }
+            return status;
+        };
+        StandbySettings settings = StandbySettings.of(Fixture.line("web", "--lease", lease, "true"));
+        return new ServiceLease(new StandbyTable(link, Optional.empty()), settings, name, () -> nowMillis);
+    }
+
+    private void beforeReply(int number, Fault next) {
+        repliesUntilFault = number;
+        fault = next;
+    }
+
+    private void loseReply(int number) {
+        beforeReply(number, () -> {
+            throw new IOException("lost");
+        });
+    }
+
+    private void acquire(ServiceLease lease) throws IOException {
+        while (!lease.tryAcquire()) {
+            nowMillis += 500;
+            assertTrue(nowMillis < 100_000, "never acquired");
+        }
+    }
+
+    private long millisUntilStart(ServiceLease lease) throws IOException {
+        long startMillis = nowMillis;
+        for (acquire(lease); lease.mustWait(); lease.renew()) {
+            nowMillis += 500;
+        }
+        lease.report(State.ACTIVE, "");
+        lease.activate();
+        assertTrue(lease.isHeld());
+        return nowMillis - startMillis;
+    }
+
+    private static void release(ServiceLease lease) throws IOException {
+        lease.end(true);
+        lease.report(State.READY, "");
+        lease.observe();
+    }
+
+    private Database database() {
+        return consort.group("a").get(Database.class);
+    }
+
+    private void foundAgain() {
+        consort.stop("a");
+        node = Fixture.endpoint(consort.start("a"));
+        consort.awaitView("a");
+    }
+
+    @Test
+    void a_holder_that_renews_keeps_the_lease_even_if_replies_are_lost() throws IOException {
+        for (int i = 0; i < 5; i++) {
+            nowMillis += 3000;
+            loseReply(1);
+            assertThrows(IOException.class, a::renew);
+            assertEquals(nowMillis + 1000, a.deadlineMillis());
+            a.renew();
+            assertFalse(b.tryAcquire());
+        }
+        assertTrue(a.isHeld());
+    }
+
+    @Test
+    void the_deadline_is_two_seconds_before_the_takeover_even_if_the_reply_is_slow() throws IOException {
+        beforeReply(1, () -> {
+            b.observe();
+            nowMillis += 3000;
+        });
+        a.renew();
+
+        acquire(b);
+
+        assertEquals(2000, nowMillis - a.deadlineMillis());
+        assertTrue(b.token() > a.token());
+    }
+
+    @Test
+    void the_first_deadline_counts_from_the_claim() throws IOException {
+        release(a);
+        beforeReply(2, () -> nowMillis += 4000);
+
+        assertTrue(b.tryAcquire());
+        assertFalse(b.isHeld());
+    }
+
+    @Test
+    void a_reply_after_the_deadline_does_not_revive_the_lease() throws IOException {
+        nowMillis += 3000;
+        beforeReply(1, () -> nowMillis += 1000);
+        a.renew();
+
+        assertFalse(a.isHeld());
+    }
+
+    @Test
+    void of_two_concurrent_claims_one_wins() throws IOException {
+        release(a);
+        beforeReply(1, () -> assertTrue(b.tryAcquire()));
+
+        assertFalse(a.tryAcquire());
+        a.observe();
+        assertEquals("b", a.holder());
+    }
+
+    @Test
+    void the_lease_of_the_holder_counts() throws IOException {
+        release(a);
+
+        assertEquals(0, millisUntilStart(candidate("c", "20s")));
+        assertEquals(20_000, millisUntilStart(b));
+    }
+
+    @Test
+    void an_unconfirmed_stop_releases_nothing() throws IOException {
+        a.end(false);
+        a.observe();
+
+        assertEquals(6000, millisUntilStart(b));
+    }
+
+    @Test
+    void a_claim_with_an_unknown_outcome_is_released() throws IOException {
+        release(a);
+        loseReply(2);
+        assertThrows(IOException.class, b::tryAcquire);
+        b.observe();
+
+        assertEquals(0, millisUntilStart(a));
+    }
+
+    @Test
+    void a_silent_holder_must_be_fenced_until_someone_has_done_so() throws IOException {
+        ServiceLease c = candidate("c", "6s");
+        acquire(b);
+        release(b);
+        acquire(c);
+        assertEquals(Optional.of("a"), c.unfenced());
+
+        c.activate();
+        release(c);
+        acquire(b);
+        assertEquals(Optional.empty(), b.unfenced());
+    }
+
+    @Test
+    void after_an_outage_of_the_group_the_holder_gets_time_to_release() throws IOException {
+        b.observe();
+        nowMillis += 30_000;
+
+        assertFalse(b.tryAcquire());
+    }
+
+    @Test
+    void a_group_that_has_lost_its_state_waits_for_the_forgotten_holder() throws IOException {
+        foundAgain();
+        acquire(b);
+        release(b);
+        a.renew();
+
+        assertFalse(a.isHeld());
+        assertEquals(6000, millisUntilStart(b));
+        assertTrue(b.token() > a.token());
+    }
+
+    @Test
+    void a_release_from_a_backup_is_not_trusted() throws IOException {
+        release(a);
+        String backup = database().read(TABLE, ROW).join().orElseThrow().text();
+        assertEquals(0, millisUntilStart(a));
+        foundAgain();
+        database().create(TABLE).join();
+        database().put(TABLE, ROW, backup.getBytes(StandardCharsets.UTF_8)).join();
+
+        assertEquals(6000, millisUntilStart(b));
+    }
+
+    @Test
+    void a_group_whose_minority_may_continue_is_refused() {
+        policy = "last-survivor";
+        foundAgain();
+
+        assertThrows(CommandException.class, b::tryAcquire);
+    }
+
+    @Test
+    void a_move_reserves_the_lease_for_its_target_but_not_forever() throws IOException {
+        candidate("c", "1h").observe();
+        FutureTask<String> move = new FutureTask<>(() -> Fixture.run(node, "standby move web --to c"));
+        Daemons.start(move, "move");
+        Await.until("the holder learns of the move", () -> {
+            a.renew();
+            return a.moveTarget().equals(Optional.of("c"));
+        });
+        assertTrue(move.cancel(true), "the command waits for its target");
+        release(a);
+
+        assertEquals(6000, millisUntilStart(b));
+        assertEquals(Optional.empty(), b.moveTarget());
+    }
+
+    @Test
+    void a_move_without_a_ready_candidate_changes_nothing() throws IOException {
+        b.report(State.FAILED, "broken");
+        b.observe();
+
+        assertThrows(CommandException.class, () -> Fixture.run(node, "standby move web"));
+        a.renew();
+        assertEquals(Optional.empty(), a.moveTarget());
+        assertEquals(
+                "SERVICE STATE HOLDER ADDRESS TOKEN READY FAILED web active a - " + a.token() + " - b=broken",
+                Fixture.run(node, "standby list"));
+    }
+}
