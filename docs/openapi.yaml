@@ -985,6 +985,9 @@ paths:
                 having: { $ref: "#/components/schemas/Texts", description: "Run only on members with these properties" }
                 after: { type: array, maxItems: 100, items: { type: string }, description: "Jobs that must succeed first" }
                 attempts: { type: integer, minimum: 1, maximum: 100, default: 1, description: "The maximum number of starts. A job is restarted only if its member is lost" }
+                ranks: { type: integer, minimum: 1, maximum: 10000, default: 1, description: "How many slots the job needs at once. The command runs once, and starts the other processes" }
+                checkpoint: { type: string, description: "A glob for the names of checkpoints in $CONSORT_CHECKPOINT_DIR" }
+                copies: { type: integer, minimum: 1, maximum: 9, default: 2, description: "How many members keep each checkpoint. Requires checkpoint" }
       responses:
         "200":
           description: The job is stored in the group and survives the loss of any member
@@ -1462,6 +1465,23 @@ components:
         started: { type: string, format: date-time }
         ended: { type: string, format: date-time }
         exitCode: { type: integer, description: "Present if the command exited on its own" }
+        ranks: { type: integer }
+        slots: { type: object, additionalProperties: { type: integer }, description: "The number of ranks on each member, in the last attempt" }
+        checkpoint: { type: string, description: "The pattern of its checkpoints. Absent if it has none, as are copies and checkpoints" }
+        copies: { type: integer, description: "How many copies are required" }
+        checkpoints:
+          type: array
+          description: The last two committed checkpoints, the newest first. Only GET requests list them
+          items:
+            type: object
+            required: [name, attempt, bytes, written, holders]
+            additionalProperties: false
+            properties:
+              name: { type: string }
+              attempt: { type: integer }
+              bytes: { type: integer }
+              written: { type: string, format: date-time }
+              holders: { type: array, items: { type: string }, description: "The current members that have a copy" }
     Hex:
       type: string
       pattern: "^[0-9a-f]+$"

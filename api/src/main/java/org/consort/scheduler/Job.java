@@ -1,8 +1,12 @@
 package org.consort.scheduler;
 
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import org.consort.MemberId;
 
 /**
@@ -17,6 +21,8 @@ import org.consort.MemberId;
  * @param ended time when it finished, by the clock of the member that recorded it; empty until then
  * @param exitCode exit code of its command; empty if the command was killed or has not ended
  * @param detail why it is in this state, as a message for operators; may be empty
+ * @param checkpoints its last two committed checkpoints, the newest first. They are deleted when the job succeeds or is cancelled. The results of
+ *     {@link Scheduler#submit} and {@link Scheduler#cancel} do not list them
  */
 public record Job(
         JobSpec spec,
@@ -26,11 +32,17 @@ public record Job(
         Instant submitted,
         Optional<Instant> ended,
         OptionalInt exitCode,
-        String detail) {
+        String detail,
+        List<Checkpoint> checkpoints) {
+
+    /** Copies the list. */
+    public Job {
+        checkpoints = List.copyOf(checkpoints);
+    }
 
     /** The state of a job. */
     public enum State {
-        /** Waits for a free slot, for a member that may run it, or for the jobs that it depends on. */
+        /** Waits for a free slot, for a member that may run it or has its checkpoint, or for the jobs that it depends on. */
         QUEUED,
         /** A member runs it. */
         RUNNING,
@@ -60,8 +72,33 @@ public record Job(
      *     The command gets it in the environment variable {@code CONSORT_TOKEN}
      * @param started time of its start, by the clock of that member
      * @param cancelled whether its cancellation was requested
+     * @param slots how many ranks each member has, including the one that runs the command
      */
-    public record Attempt(int number, MemberId member, long token, Instant started, boolean cancelled) {}
+    public record Attempt(
+            int number, MemberId member, long token, Instant started, boolean cancelled, Map<MemberId, Integer> slots) {
+
+        /** Copies and sorts the map. */
+        public Attempt {
+            slots = Collections.unmodifiableMap(new TreeMap<>(slots));
+        }
+    }
+
+    /**
+     * A committed checkpoint.
+     *
+     * @param name of its file or directory
+     * @param attempt the number of the attempt that wrote it
+     * @param bytes the size of one copy
+     * @param written when the scheduler took it, by the clock of that attempt's member
+     * @param holders the names of the current members that have a copy
+     */
+    public record Checkpoint(String name, int attempt, long bytes, Instant written, List<String> holders) {
+
+        /** Copies the list. */
+        public Checkpoint {
+            holders = List.copyOf(holders);
+        }
+    }
 
     /** The id of the job. */
     public String id() {

@@ -22,6 +22,9 @@ import java.util.regex.Pattern;
  * @param after ids of jobs that must succeed before it starts; if one does not, this job is skipped
  * @param attempts the maximum number of starts. A job is started again only if its member leaves the group while running it. With 1, it
  *     runs at most once
+ * @param ranks the number of slots that it needs at once, on one or more members: 1 to {@link #MAX_RANKS}. The command runs once, and starts the
+ *     other processes, for example with {@code mpirun}. The loss of any of these members ends the attempt
+ * @param checkpoint which of its files a later attempt resumes from; empty if each attempt starts from the beginning
  */
 public record JobSpec(
         String id,
@@ -31,13 +34,18 @@ public record JobSpec(
         JobLimits limits,
         JobTarget target,
         List<String> after,
-        int attempts) {
+        int attempts,
+        int ranks,
+        Optional<CheckpointPolicy> checkpoint) {
 
     /** Maximum length of command, directory and environment together, in characters. */
     public static final int MAX_COMMAND_LENGTH = 16 << 10;
 
     /** Maximum number of jobs in {@code after}, and of attempts. */
     public static final int MAX_COUNT = 100;
+
+    /** Maximum number of ranks. */
+    public static final int MAX_RANKS = 10_000;
 
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
@@ -56,6 +64,7 @@ public record JobSpec(
                 after.size() <= MAX_COUNT,
                 "job '" + id + "' depends on " + after.size() + " jobs; the limit is " + MAX_COUNT);
         check(attempts >= 1 && attempts <= MAX_COUNT, attempts + " attempts: use 1 to " + MAX_COUNT);
+        check(ranks >= 1 && ranks <= MAX_RANKS, ranks + " ranks: use 1 to " + MAX_RANKS);
         List<String> texts = new ArrayList<>(command);
         directory.ifPresent(texts::add);
         environment.forEach((name, value) -> {
@@ -93,7 +102,9 @@ public record JobSpec(
                 JobLimits.NONE,
                 JobTarget.ANY,
                 List.of(),
-                1);
+                1,
+                1,
+                Optional.empty());
     }
 
     /** Like {@link #of}, for a command line that {@code /bin/sh} executes. */
@@ -103,34 +114,36 @@ public record JobSpec(
 
     /** Returns a copy with this id. */
     public JobSpec id(String chosen) {
-        return new JobSpec(chosen, command, directory, environment, limits, target, after, attempts);
+        return new JobSpec(chosen, command, directory, environment, limits, target, after, attempts, ranks, checkpoint);
     }
 
     /** Returns a copy with this working directory. */
     public JobSpec directory(String path) {
-        return new JobSpec(id, command, Optional.of(path), environment, limits, target, after, attempts);
+        return new JobSpec(
+                id, command, Optional.of(path), environment, limits, target, after, attempts, ranks, checkpoint);
     }
 
     /** Returns a copy with one more environment variable. */
     public JobSpec environment(String name, String value) {
         Map<String, String> more = new LinkedHashMap<>(environment);
         more.put(name, value);
-        return new JobSpec(id, command, directory, more, limits, target, after, attempts);
+        return new JobSpec(id, command, directory, more, limits, target, after, attempts, ranks, checkpoint);
     }
 
     /** Returns a copy with these limits. */
     public JobSpec limits(JobLimits set) {
-        return new JobSpec(id, command, directory, environment, set, target, after, attempts);
+        return new JobSpec(id, command, directory, environment, set, target, after, attempts, ranks, checkpoint);
     }
 
     /** Returns a copy that runs only at these members. */
     public JobSpec at(JobTarget members) {
-        return new JobSpec(id, command, directory, environment, limits, members, after, attempts);
+        return new JobSpec(id, command, directory, environment, limits, members, after, attempts, ranks, checkpoint);
     }
 
     /** Returns a copy that starts only after these jobs have succeeded. They must exist when this job is submitted. */
     public JobSpec after(String... ids) {
-        return new JobSpec(id, command, directory, environment, limits, target, List.of(ids), attempts);
+        return new JobSpec(
+                id, command, directory, environment, limits, target, List.of(ids), attempts, ranks, checkpoint);
     }
 
     /**
@@ -138,7 +151,18 @@ public record JobSpec(
      * interruption.
      */
     public JobSpec attempts(int most) {
-        return new JobSpec(id, command, directory, environment, limits, target, after, most);
+        return new JobSpec(id, command, directory, environment, limits, target, after, most, ranks, checkpoint);
+    }
+
+    /** Returns a copy that needs this many slots at once. */
+    public JobSpec ranks(int count) {
+        return new JobSpec(id, command, directory, environment, limits, target, after, attempts, count, checkpoint);
+    }
+
+    /** Returns a copy with a {@link CheckpointPolicy}. To resume from a checkpoint, the job also needs more than one {@linkplain #attempts(int) attempt}. */
+    public JobSpec checkpoint(String pattern, int copies) {
+        Optional<CheckpointPolicy> policy = Optional.of(new CheckpointPolicy(pattern, copies));
+        return new JobSpec(id, command, directory, environment, limits, target, after, attempts, ranks, policy);
     }
 
     private static void check(boolean holds, String otherwise) {

@@ -27,7 +27,7 @@ public interface Scheduler {
 
     /**
      * Cancels a job. A queued job never runs. A running job is killed with all processes that it has started; {@link #finished} completes when that
-     * is done. A finished job stays as it is.
+     * is done. A finished job stays as it is, but its checkpoints are deleted.
      */
     CompletableFuture<Job> cancel(String id);
 

@@ -43,18 +43,24 @@ final class JobHandlers {
                         .prints("jobs: " + columns),
                 new Command(
                                 "job submit COMMAND... [--id ID] [--in DIRECTORY] [--env KEY=VALUE]... [--time DURATION] [--cpu DURATION]"
-                                        + " [--memory SIZE] [--keep SIZE] [--member NAME] [--having KEY=VALUE]... [--after JOB]... [--attempts N]",
+                                        + " [--memory SIZE] [--keep SIZE] [--member NAME] [--having KEY=VALUE]... [--after JOB]... [--attempts N]"
+                                        + " [--ranks N] [--checkpoint PATTERN] [--copies N]",
                                 "Run a program with arguments; a single argument is a line for /bin/sh",
                                 "POST ~/jobs")
                         .before(JobHandlers::prepareSubmission)
                         .sends(
                                 "{'command': 'COMMAND', 'shell': 'LINE', 'id': '--id', 'directory': '--in', 'environment': '--env',"
                                         + " 'timeMillis': '--time', 'cpuSeconds': '--cpu', 'memoryBytes': '--memory', 'outputBytes': '--keep',"
-                                        + " 'member': '--member', 'having': '--having', 'after': '--after', 'attempts': '--attempts'}")
+                                        + " 'member': '--member', 'having': '--having', 'after': '--after', 'attempts': '--attempts',"
+                                        + " 'ranks': '--ranks', 'checkpoint': '--checkpoint', 'copies': '--copies'}")
                         .prints(columns)
                         .example("'sort names | uniq' --time 10m"),
-                new Command("job show JOB [--wait DURATION]", "Show a job", "GET ~/jobs/{JOB}?waitMillis={--wait}")
-                        .prints(columns + "; place attempts after token started ended"),
+                new Command(
+                                "job show JOB [--wait DURATION]",
+                                "Show a job and its checkpoints",
+                                "GET ~/jobs/{JOB}?waitMillis={--wait}")
+                        .prints(columns + "; place attempts ranks slots after token started ended"
+                                + "; checkpoints: checkpoint=name attempt bytes written copies=holders"),
                 new Command(
                                 "job wait JOB [--wait DURATION]",
                                 "Wait for a job, and fail unless it succeeds",
@@ -64,7 +70,8 @@ final class JobHandlers {
                         .succeedsIf("state", "SUCCEEDED"),
                 new Command("job output JOB", "Print a job's output", "GET ~/jobs/{JOB}/output")
                         .prints("= text|base64"),
-                new Command("job cancel JOB", "Cancel a job", "POST ~/jobs/{JOB}/cancel").prints(columns));
+                new Command("job cancel JOB", "Cancel a job, and delete its checkpoints", "POST ~/jobs/{JOB}/cancel")
+                        .prints(columns));
     }
 
     static List<Route> routes() {
@@ -195,7 +202,18 @@ final class JobHandlers {
         facts.put("submitted", job.submitted());
         facts.put("attempts", job.spec().attempts());
         facts.put("after", job.spec().after());
+        facts.put("ranks", job.spec().ranks());
+        job.spec().checkpoint().ifPresent(policy -> {
+            facts.put("checkpoint", policy.pattern());
+            facts.put("copies", policy.copies());
+            facts.put(
+                    "checkpoints",
+                    job.checkpoints().stream().map(JobHandlers::facts).toList());
+        });
         job.attempt().ifPresent(last -> {
+            Map<String, Integer> slots = new LinkedHashMap<>();
+            last.slots().forEach((member, count) -> slots.put(member.name(), count));
+            facts.put("slots", slots);
             facts.put("member", last.member().name());
             facts.put("attempt", last.number());
             facts.put("token", last.token());
@@ -203,6 +221,16 @@ final class JobHandlers {
         });
         job.ended().ifPresent(ended -> facts.put("ended", ended));
         job.exitCode().ifPresent(code -> facts.put("exitCode", code));
+        return facts;
+    }
+
+    private static Map<String, Object> facts(Job.Checkpoint checkpoint) {
+        Map<String, Object> facts = new LinkedHashMap<>();
+        facts.put("name", checkpoint.name());
+        facts.put("attempt", checkpoint.attempt());
+        facts.put("bytes", checkpoint.bytes());
+        facts.put("written", checkpoint.written());
+        facts.put("holders", checkpoint.holders());
         return facts;
     }
 

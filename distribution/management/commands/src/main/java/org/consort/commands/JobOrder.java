@@ -2,6 +2,7 @@ package org.consort.commands;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.consort.scheduler.CheckpointPolicy;
 import org.consort.scheduler.JobLimits;
 import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.JobTarget;
@@ -22,7 +23,10 @@ final class JobOrder {
         "member",
         "having",
         "after",
-        "attempts"
+        "attempts",
+        "ranks",
+        "checkpoint",
+        "copies"
     };
 
     private JobOrder() {}
@@ -36,6 +40,9 @@ final class JobOrder {
         if (fields.has("command") == fields.has("shell")) {
             throw fields.wrong("command", "or 'shell' is required, but not both");
         }
+        if (fields.has("copies") && !fields.has("checkpoint")) {
+            throw fields.wrong("copies", "requires 'checkpoint', the pattern of the files to copy");
+        }
         JobSpec command = fields.has("shell")
                 ? JobSpec.shell(fields.text("shell"))
                 : JobSpec.of(fields.list("command").toArray(String[]::new));
@@ -47,7 +54,11 @@ final class JobOrder {
                 limits(fields),
                 new JobTarget(fields.textIf("member"), fields.texts("having")),
                 fields.list("after"),
-                small(fields, "attempts", 1));
+                small(fields, "attempts", 1),
+                small(fields, "ranks", 1),
+                fields.textIf("checkpoint")
+                        .map(pattern -> new CheckpointPolicy(
+                                pattern, small(fields, "copies", CheckpointPolicy.DEFAULT_COPIES))));
     }
 
     private static JobLimits limits(JsonFields fields) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.consort.scheduler.CheckpointPolicy;
 import org.consort.scheduler.JobLimits;
 import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.JobTarget;
@@ -67,7 +68,7 @@ class CommandTest {
     void the_options_of_a_job_reach_the_scheduler_in_its_units() {
         String sent = request(
                 "job submit echo_$A --env A=1=2 --env B= --in /tmp --time 10m --cpu 1h --memory 64MiB --keep 1KiB"
-                        + " --member b --having role=worker --after x --after y --attempts 3");
+                        + " --member b --having role=worker --after x --after y --attempts 3 --ranks 4 --checkpoint r.*");
         JobSpec spec = JobOrder.spec(new JsonFields(
                 "", Json.readObject(sent.split(" ", 2)[1].getBytes(StandardCharsets.UTF_8)), List.of(JobOrder.FIELDS)));
 
@@ -83,7 +84,9 @@ class CommandTest {
                         limits,
                         target,
                         List.of("x", "y"),
-                        3),
+                        3,
+                        4,
+                        Optional.of(new CheckpointPolicy("r.*", 2))),
                 spec);
     }
 

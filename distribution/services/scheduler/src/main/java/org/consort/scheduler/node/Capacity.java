@@ -8,8 +8,11 @@ import org.consort.spi.Settings;
  * @param slots how many jobs run here at once; 0 for none
  * @param unprotected whether jobs run here although everybody could join the group
  * @param history how many finished jobs the group remembers
+ * @param reserveBytes how much of the disk checkpoints leave free
  */
-record Capacity(int slots, boolean unprotected, int history) {
+record Capacity(int slots, boolean unprotected, int history, long reserveBytes) {
+
+    static final long RESERVE_BYTES = 256 << 20;
 
     private static final int HISTORY = 1000;
     private static final int MAX_HISTORY = 2000;
@@ -24,6 +27,7 @@ record Capacity(int slots, boolean unprotected, int history) {
         return new Capacity(
                 (int) settings.number("slots", Runtime.getRuntime().availableProcessors(), 0, MAX_SLOTS),
                 settings.flag("unprotected", false),
-                (int) settings.number("history", HISTORY, 1, MAX_HISTORY));
+                (int) settings.number("history", HISTORY, 1, MAX_HISTORY),
+                settings.number("disk.reserve.bytes", RESERVE_BYTES, 0, Long.MAX_VALUE));
     }
 }

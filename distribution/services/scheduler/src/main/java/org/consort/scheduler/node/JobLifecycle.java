@@ -9,6 +9,8 @@ import static org.consort.scheduler.Job.State.SKIPPED;
 import static org.consort.scheduler.Job.State.SUCCEEDED;
 
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.consort.MemberId;
@@ -36,7 +38,8 @@ final class JobLifecycle {
     private JobLifecycle() {}
 
     static Job submitted(JobSpec spec, Instant now) {
-        return new Job(spec, THIS_ENTRY, QUEUED, Optional.empty(), now, Optional.empty(), OptionalInt.empty(), "");
+        return new Job(
+                spec, THIS_ENTRY, QUEUED, Optional.empty(), now, Optional.empty(), OptionalInt.empty(), "", List.of());
     }
 
     /** Returns the job as written by the log entry of this revision. */
@@ -47,18 +50,30 @@ final class JobLifecycle {
                 job.state(),
                 job.attempt()
                         .map(last -> last.token() == THIS_ENTRY
-                                ? new Attempt(last.number(), last.member(), revision, last.started(), last.cancelled())
+                                ? new Attempt(
+                                        last.number(),
+                                        last.member(),
+                                        revision,
+                                        last.started(),
+                                        last.cancelled(),
+                                        last.slots())
                                 : last),
                 job.submitted(),
                 job.ended(),
                 job.exitCode(),
-                job.detail());
+                job.detail(),
+                job.checkpoints());
     }
 
     /** A member has taken the job. */
     static Job begun(Job job, MemberId by, Instant now) {
+        return begun(job, by, Map.of(by, 1), now);
+    }
+
+    /** The same with slots on several members. */
+    static Job begun(Job job, MemberId by, Map<MemberId, Integer> slots, Instant now) {
         int number = starts(job) + 1;
-        return with(job, RUNNING, new Attempt(number, by, THIS_ENTRY, now, false), "");
+        return with(job, RUNNING, new Attempt(number, by, THIS_ENTRY, now, false, slots), "");
     }
 
     /** The command and all its processes have ended. */
@@ -87,7 +102,8 @@ final class JobLifecycle {
                 now);
     }
 
-    private static Job interrupted(Job job, String cause, Instant now) {
+    /** The same for any cause that is not the command's fault. */
+    static Job interrupted(Job job, String cause, Instant now) {
         Attempt last = job.attempt().orElseThrow();
         String why = cause + " during attempt " + last.number();
         if (last.cancelled()) {
@@ -109,7 +125,7 @@ final class JobLifecycle {
         return with(
                 job,
                 RUNNING,
-                new Attempt(last.number(), last.member(), last.token(), last.started(), true),
+                new Attempt(last.number(), last.member(), last.token(), last.started(), true, last.slots()),
                 "is being cancelled");
     }
 
@@ -144,6 +160,20 @@ final class JobLifecycle {
                 && starts(job) < job.spec().attempts();
     }
 
+    static boolean isRunning(Job job, long token) {
+        return job.state() == RUNNING && job.attempt().orElseThrow().token() == token;
+    }
+
+    /** How many slots a job occupies at a member. */
+    static int slotsAt(Job job, MemberId member) {
+        return job.state() == RUNNING ? job.attempt().orElseThrow().slots().getOrDefault(member, 0) : 0;
+    }
+
+    /** Joins two parts of a job's detail, which may be empty. */
+    static String join(String first, String second) {
+        return first.isEmpty() || second.isEmpty() ? first + second : first + "; " + second;
+    }
+
     static int starts(Job job) {
         return job.attempt().map(Attempt::number).orElse(0);
     }
@@ -161,7 +191,8 @@ final class JobLifecycle {
                 job.submitted(),
                 Optional.empty(),
                 OptionalInt.empty(),
-                why);
+                why,
+                job.checkpoints());
     }
 
     private static Job finished(Job job, Job.State state, ExitStatus how, Instant now) {
@@ -173,6 +204,7 @@ final class JobLifecycle {
                 job.submitted(),
                 Optional.of(now),
                 how.exitCode(),
-                how.why());
+                how.why(),
+                job.checkpoints());
     }
 }

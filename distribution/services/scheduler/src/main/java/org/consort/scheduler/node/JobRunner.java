@@ -3,6 +3,7 @@ package org.consort.scheduler.node;
 import static org.consort.scheduler.Job.State.QUEUED;
 import static org.consort.scheduler.Job.State.RUNNING;
 
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -10,11 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.consort.DirectMessage;
 import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.Member;
@@ -26,11 +29,14 @@ import org.consort.View;
 import org.consort.database.CommitResult;
 import org.consort.database.DatabaseError;
 import org.consort.database.RowEvent;
+import org.consort.database.Transaction;
 import org.consort.database.WatchListener;
 import org.consort.internal.Daemons;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobOutput;
-import org.consort.scheduler.process.ExitStatus;
+import org.consort.scheduler.node.OfferTable.Offer;
+import org.consort.scheduler.node.OfferTable.Offers;
+import org.consort.scheduler.node.OfferTable.Published;
 import org.consort.scheduler.process.ProcessTree;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,9 +58,12 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
 
     private static final long CLOSE_SECONDS = 5;
 
+    private final JobSlot.Context context;
     private final Group group;
     private final JobTable table;
     private final ProcessTree tree;
+    private final JobProgress progress;
+    private final RemoteShellServer shell;
     private final UnprotectedWrites unprotected;
     private final ScheduledExecutorService thread;
     private final AtomicBoolean awake = new AtomicBoolean();
@@ -72,10 +81,16 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private MemberId incarnation;
     private boolean refused;
 
-    JobRunner(Group group, JobTable table, ProcessTree tree, Capacity capacity) {
-        this.group = group;
-        this.table = table;
-        this.tree = tree;
+    /** The offer that is being written. */
+    private Optional<Offer> offering = Optional.empty();
+
+    JobRunner(JobSlot.Context context, Capacity capacity) {
+        this.context = context;
+        this.group = context.group();
+        this.table = context.table();
+        this.tree = context.tree();
+        this.progress = new JobProgress(group, table);
+        this.shell = new RemoteShellServer(tree, context.folder());
         this.unprotected = new UnprotectedWrites(table);
         this.capacity = capacity;
         this.incarnation = group.self();
@@ -144,7 +159,19 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         wake();
     }
 
-    private void wake() {
+    /** Passes a request to the {@link RemoteShellServer}, if its sender may have commands run here. */
+    void receive(DirectMessage request) {
+        if (!group.isOperator(request.sender().name())) {
+            request.reject("'" + request.sender().name() + "' is not in its security.operators");
+        } else if (!capacity.unprotected() && group.stack().security().equals("none")) {
+            request.reject("the group's security level is 'none'");
+        } else {
+            thread.execute(() -> shell.receive(request));
+        }
+    }
+
+    /** Has all jobs checked soon. */
+    void wake() {
         if (awake.compareAndSet(false, true)) {
             thread.execute(() -> {
                 awake.set(false);
@@ -174,7 +201,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private void reconcile() {
         boolean isIn =
                 !stopped.isDone() && (group.state() == Group.State.ACTIVE || group.state() == Group.State.BLOCKED);
-        if (!group.self().equals(incarnation) || !isIn && !slots.isEmpty()) {
+        if (!group.self().equals(incarnation) || !isIn && !(slots.isEmpty() && shell.isIdle())) {
             killLocalJobs();
         }
         if (isIn) {
@@ -183,13 +210,13 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
             refuseIfUnprotected(stack);
             View view = group.view();
             slots.entrySet().removeIf(taken -> isOver(taken.getKey(), taken.getValue()));
+            shell.retain(board, incarnation);
             if (!capacity.unprotected()) {
                 // This comes first, since only one transition is requested for each revision of a job.
                 board.all().stream().filter(unprotected::includes).forEach(job -> endUnlessRunning(job, view));
             }
             board.in(RUNNING).forEach(running -> follow(running, view));
-            view.member(incarnation.name())
-                    .ifPresent(self -> board.in(QUEUED).forEach(queued -> tryStart(queued, self, view)));
+            view.member(incarnation.name()).ifPresent(self -> startJobs(self, view));
             forgetOldest();
         }
     }
@@ -203,7 +230,9 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                     slots.keySet());
         }
         tree.kill();
+        slots.values().forEach(JobSlot::cancel);
         slots.clear();
+        shell.clear();
         incarnation = group.self();
     }
 
@@ -211,7 +240,8 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private boolean isOver(String id, JobSlot slot) {
         boolean isOpen = board.get(id)
                 .map(VersionedJob::job)
-                .filter(job -> job.state() == QUEUED || job.state() == RUNNING && isOurs(job))
+                .filter(job ->
+                        job.state() == QUEUED && !slot.isRecordedIn(job) || job.state() == RUNNING && isOurs(job))
                 .isPresent();
         if (!isOpen) {
             slot.cancel();
@@ -230,7 +260,13 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
             if (JobLifecycle.isCancelled(job)) {
                 slot.cancel();
             }
-            slot.status().ifPresent(status -> record(running, status));
+            Job.Attempt attempt = job.attempt().orElseThrow();
+            attempt.slots().keySet().stream()
+                    .filter(member -> JobLifecycle.hasLeft(member, attempt.token() - table.tokenBase(), view))
+                    .forEach(member -> slot.interrupt("member " + member.name() + " left the group"));
+            if (slot.result().isPresent()) {
+                record(running, slot.result());
+            }
         } else if (isOurs(job)) {
             // A job of this member without a slot was started by an earlier scheduler, which was stopped.
             change(running, JobLifecycle.stopped(job, JobTable.now()), Optional.empty());
@@ -274,7 +310,80 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         }
     }
 
-    private void tryStart(VersionedJob queued, Member self, View view) {
+    /**
+     * Gives the free slots to the oldest jobs that may run here. A job with several ranks reserves them as they become free, so that later jobs can't
+     * starve it. All members prefer the same job, so reservations can't deadlock.
+     */
+    private void startJobs(Member self, View view) {
+        int total = refused ? 0 : capacity.slots();
+        int free = total - usedSlots();
+        Optional<Offer> published = table.offers().of(self).map(Published::offer);
+        int promised = Math.max(
+                published.map(this::reserved).orElse(0),
+                offering.map(this::reserved).orElse(0));
+        Offer offer = Offer.none(total);
+        for (VersionedJob queued : board.in(QUEUED)) {
+            int ranks = queued.job().spec().ranks();
+            if (!checkDependencies(queued) || offer.reserved() > 0) {
+                continue;
+            }
+            if (ranks == 1 && free > promised && mayAsk(queued) && mayRun(queued, self, view)) {
+                take(queued, Map.of(incarnation, 1), Transaction.builder());
+                free--;
+            } else if (ranks > 1
+                    && free > 0
+                    && (slots.containsKey(queued.id()) || mayAsk(queued) && mayRun(queued, self, view))) {
+                offer = new Offer(total, Math.min(free, ranks), queued.id(), queued.revision());
+                reserve(queued, view);
+            }
+        }
+        if (offering.isEmpty() && !published.equals(Optional.of(offer)) && table.tablesExist()) {
+            publish(self, offer, published.filter(old -> reserved(old) > 0));
+        }
+    }
+
+    /** A job with several ranks counts once the table shows it as running. Until then, its slots are only reserved. */
+    private int usedSlots() {
+        long single = slots.values().stream()
+                .filter(slot -> slot.job().spec().ranks() == 1)
+                .count();
+        return (int) single
+                + board.in(RUNNING).stream()
+                        .map(VersionedJob::job)
+                        .filter(job -> job.spec().ranks() > 1)
+                        .mapToInt(job -> JobLifecycle.slotsAt(job, incarnation))
+                        .sum();
+    }
+
+    private int reserved(Offer offer) {
+        return board.get(offer.job()).map(offer::reservedFor).orElse(0);
+    }
+
+    /** Takes the job once it has enough slots. Only an operator can, because the others have to run its commands. */
+    private void reserve(VersionedJob queued, View view) {
+        shell.expect(queued);
+        Offers offers = table.offers().in(view);
+        Map<MemberId, Integer> placement = offers.place(queued, incarnation);
+        if (!placement.isEmpty() && mayAsk(queued) && group.isOperator(incarnation.name())) {
+            take(queued, placement, offers.ifUnchanged(placement.keySet()));
+        }
+    }
+
+    private void publish(Member self, Offer offer, Optional<Offer> replaced) {
+        CompletableFuture<Outcome<CommitResult>> written = table.offers().publish(self, offer, replaced);
+        offering = Optional.of(offer);
+        var unused = written.thenAcceptAsync(
+                reply -> {
+                    offering = Optional.empty();
+                    if (isAnswered(reply)) {
+                        wake();
+                    }
+                },
+                thread);
+    }
+
+    /** Whether all jobs that this one depends on have succeeded. Skips it if one never will. */
+    private boolean checkDependencies(VersionedJob queued) {
         Job job = queued.job();
         for (String id : job.spec().after()) {
             Optional<Job.State> before = board.get(id).map(known -> known.job().state());
@@ -282,18 +391,22 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                 String why = "job '" + id + "', which it depends on, is "
                         + before.map(Job.State::toString).orElse("forgotten");
                 change(queued, JobLifecycle.skipped(job, why, JobTable.now()), Optional.empty());
-                return;
+                return false;
             } else if (before.get() != Job.State.SUCCEEDED) {
-                return;
+                return false;
             }
         }
-        boolean isFree = !refused && slots.size() < capacity.slots() && !slots.containsKey(job.id());
-        if (isFree
-                && !asked.contains(queued.revision())
-                && job.spec().target().allows(self)
-                && isAuthorized(queued, view)) {
-            take(queued);
-        }
+        return true;
+    }
+
+    private boolean mayAsk(VersionedJob queued) {
+        return !slots.containsKey(queued.id()) && !asked.contains(queued.revision());
+    }
+
+    private boolean mayRun(VersionedJob queued, Member self, View view) {
+        return queued.job().spec().target().allows(self)
+                && progress.obstacle(queued.job()).isEmpty()
+                && isAuthorized(queued, view);
     }
 
     /** A job that this member refuses stays queued, since the setting is local. */
@@ -326,19 +439,22 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
      * Requests the job, and starts it when it is assigned to this member. The first member to request it gets it. The
      * new revision of the job is the fencing token of the attempt.
      */
-    private void take(VersionedJob queued) {
-        Job mine = JobLifecycle.begun(queued.job(), incarnation, JobTable.now());
-        JobSlot slot = new JobSlot();
+    private void take(VersionedJob queued, Map<MemberId, Integer> placement, Transaction.Builder conditions) {
+        Job mine = JobLifecycle.begun(queued.job(), incarnation, placement, JobTable.now());
+        JobSlot slot = new JobSlot(mine, context, thread);
         slots.put(queued.id(), slot);
-        var unused = change(queued, mine, Optional.empty())
+        var unused = change(queued, mine, Optional.empty(), conditions)
                 .thenAcceptAsync(
                         reply -> {
                             if (!(reply instanceof Outcome.Done<CommitResult> done)) {
                                 slots.remove(queued.id(), slot);
+                                if (mine.spec().ranks() > 1) {
+                                    // An offer may have changed, rather than the job.
+                                    asked.remove(queued.revision());
+                                }
                             } else if (slots.get(queued.id()) == slot) {
-                                Job job =
-                                        JobLifecycle.written(mine, done.value().revision());
-                                var unusedToo = slot.begin(job, tree, thread).thenRun(this::wake);
+                                var unusedToo =
+                                        slot.begin(done.value().revision()).thenRun(this::wake);
                             }
                             if (isAnswered(reply)) {
                                 wake();
@@ -347,9 +463,26 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                         thread);
     }
 
-    private void record(VersionedJob running, ExitStatus status) {
-        Job end = JobLifecycle.ended(running.job(), status, JobTable.now());
-        var unused = change(running, end, Optional.of(status.output()))
+    /** The state of a job after its attempt at this member. Without a result, the scheduler has stopped it. */
+    private Job after(VersionedJob running, Optional<JobSlot.Result> result) {
+        Job job = running.job();
+        Instant now = JobTable.now();
+        Job next = result.map(how -> how.interruption()
+                        .map(why -> JobLifecycle.interrupted(job, why, now))
+                        .orElseGet(() -> JobLifecycle.ended(job, how.status(), now)))
+                .orElseGet(() -> JobLifecycle.stopped(job, now));
+        return next.state() == QUEUED && !capacity.unprotected() && unprotected.includes(running)
+                ? JobLifecycle.lost(job, next.detail(), now)
+                : next;
+    }
+
+    private static Optional<JobOutput> finalOutput(Job next, Optional<JobSlot.Result> result) {
+        return next.state().isFinal() ? result.map(how -> how.status().output()) : Optional.empty();
+    }
+
+    private void record(VersionedJob running, Optional<JobSlot.Result> result) {
+        Job end = after(running, result);
+        var unused = change(running, end, finalOutput(end, result))
                 .thenAcceptAsync(
                         reply -> {
                             if (reply.isRejected(DatabaseError.QUOTA)) {
@@ -375,10 +508,15 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
 
     /** Requests a transition of a job, once for each of its revisions. A request that was refused for lack of space or members is repeated. */
     private CompletableFuture<Outcome<CommitResult>> change(VersionedJob was, Job next, Optional<JobOutput> output) {
+        return change(was, next, output, Transaction.builder());
+    }
+
+    private CompletableFuture<Outcome<CommitResult>> change(
+            VersionedJob was, Job next, Optional<JobOutput> output, Transaction.Builder conditions) {
         if (!asked.add(was.revision())) {
             return new CompletableFuture<>();
         }
-        return table.replace(was, next, output)
+        return table.replace(was, next, output, conditions)
                 .thenApplyAsync(
                         reply -> {
                             LOG.debug("job={} {} → {}: {}", was.id(), was.job().state(), next.state(), reply);
@@ -406,19 +544,26 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     /** Ends all jobs of this member, and reports that. If the group refuses the report, the next scheduler at this node makes it. */
     @Override
     public void close() {
-        thread.shutdownNow();
-        try {
-            if (!thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("group={} the scheduler's thread did not stop", group.name());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        shutDown(thread);
         tree.kill();
+        // If this fails because the member has left, its offer no longer counts anyway.
+        var unused = table.offers().withdraw(group.self());
+        shutDown(context.workers());
         if (thread.isTerminated()) {
             reportStopped();
         }
         stopped.complete(null);
+    }
+
+    private void shutDown(ExecutorService threads) {
+        threads.shutdownNow();
+        try {
+            if (!threads.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn("group={} a thread of the scheduler did not stop", group.name());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Reads the table, because the board may lack the last jobs that this member has taken. */
@@ -426,7 +571,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         try {
             slots.forEach((id, slot) -> table.known(id)
                     .filter(known -> known.job().state() == RUNNING && isOurs(known.job()))
-                    .ifPresent(running -> reportStopped(running, slot.status())));
+                    .ifPresent(running -> reportStopped(running, slot.result())));
         } catch (NotExecutedException e) {
             LOG.warn(
                     "group={} the scheduler can't report that it has ended its jobs {}: start it again",
@@ -436,22 +581,17 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         }
     }
 
-    private void reportStopped(VersionedJob running, Optional<ExitStatus> status) {
+    private void reportStopped(VersionedJob running, Optional<JobSlot.Result> result) {
         Job job = running.job();
-        Job next = status.map(how -> JobLifecycle.ended(job, how, JobTable.now()))
-                .orElseGet(() -> JobLifecycle.stopped(job, JobTable.now()));
-        if (next.state() == QUEUED && !capacity.unprotected() && unprotected.includes(running)) {
-            next = JobLifecycle.lost(job, next.detail(), JobTable.now());
-        }
-        var unused = table.replace(running, next, status.map(ExitStatus::output))
-                .thenAccept(reply -> {
-                    if (!isAnswered(reply)) {
-                        LOG.warn(
-                                "group={} job={} was ended, but is listed as running until this node leaves or starts its scheduler again: {}",
-                                group.name(),
-                                job.id(),
-                                reply);
-                    }
-                });
+        Job next = after(running, result);
+        var unused = table.replace(running, next, finalOutput(next, result)).thenAccept(reply -> {
+            if (!isAnswered(reply)) {
+                LOG.warn(
+                        "group={} job={} was ended, but is listed as running until this node leaves or starts its scheduler again: {}",
+                        group.name(),
+                        job.id(),
+                        reply);
+            }
+        });
     }
 }

@@ -16,6 +16,7 @@ import org.consort.Registration;
 import org.consort.RejectedException;
 import org.consort.database.CommitResult;
 import org.consort.database.Database;
+import org.consort.database.DatabaseError;
 import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
@@ -29,6 +30,7 @@ import org.consort.scheduler.Job;
 import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.SchedulerError;
+import org.consort.spi.Blocking;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +46,9 @@ final class JobTable {
     static final String OUTPUT = "scheduler.output";
     /** The digest of each job that may still be started. Only its submitter writes this row, whereas any member may rewrite the job. Also has the {@link AttemptRows}. */
     static final String SUBMISSIONS = "scheduler.submissions";
+
+    private static final List<String> TABLES =
+            List.of(JOBS, SUBMISSIONS, OUTPUT, CheckpointTable.NAME, OfferTable.NAME);
 
     /** The maximum number of jobs, including finished ones. */
     private static final int MAX_JOBS = 50_000;
@@ -62,17 +67,28 @@ final class JobTable {
         return attempts;
     }
 
+    CheckpointTable checkpoints() {
+        return new CheckpointTable(database);
+    }
+
+    OfferTable offers() {
+        return new OfferTable(database);
+    }
+
     /** Creates the tables if they do not exist. */
     CompletableFuture<JobTable> prepared() {
         if (tablesExist()) {
             return CompletableFuture.completedFuture(this);
         }
-        return Outcome.of(database.create(JOBS))
-                .thenCompose(jobs -> Outcome.of(database.create(SUBMISSIONS)))
-                .thenCompose(submissions -> Outcome.of(database.create(OUTPUT)))
-                .thenApply(output -> {
+        List<CompletableFuture<Outcome<Long>>> created =
+                TABLES.stream().map(name -> Outcome.of(database.create(name))).toList();
+        return CompletableFuture.allOf(created.toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> {
                     if (!tablesExist()) {
-                        DatabaseOutcomes.orThrow(output);
+                        created.stream()
+                                .map(Blocking::join)
+                                .filter(outcome -> !outcome.isRejected(DatabaseError.TABLE_EXISTS))
+                                .forEach(DatabaseOutcomes::orThrow);
                     }
                     return this;
                 });
@@ -102,7 +118,7 @@ final class JobTable {
     }
 
     boolean tablesExist() {
-        return database.tables().keySet().containsAll(List.of(JOBS, SUBMISSIONS, OUTPUT));
+        return database.tables().keySet().containsAll(TABLES);
     }
 
     /** Adds a job to the queue, unless it exists. */
@@ -143,7 +159,7 @@ final class JobTable {
         }
     }
 
-    /** Applies a transition to the current state of a job. */
+    /** Applies a transition to the current state of a job. If the job is finished then, its checkpoints are deleted. */
     CompletableFuture<Job> change(String id, UnaryOperator<Job> step) {
         return transact(session -> {
             Job job = job(session, id).orElseThrow(() -> missing(id));
@@ -151,15 +167,26 @@ final class JobTable {
             if (!JobLifecycle.mayStartAgain(next)) {
                 session.delete(SUBMISSIONS, Key.of(id));
             }
+            if (next.state().isFinal()) {
+                session.delete(CheckpointTable.NAME, Key.of(id));
+            }
             return next.equals(job) ? job : write(session, next);
         });
     }
 
     /** Writes the next state of a job, if the job has not changed. */
     CompletableFuture<Outcome<CommitResult>> replace(VersionedJob was, Job next, Optional<JobOutput> output) {
+        return replace(was, next, output, Transaction.builder());
+    }
+
+    /** The same, in a transaction that has more conditions. */
+    CompletableFuture<Outcome<CommitResult>> replace(
+            VersionedJob was, Job next, Optional<JobOutput> output, Transaction.Builder all) {
         Key key = Key.of(was.id());
-        Transaction.Builder all =
-                Transaction.builder().ifRevision(JOBS, key, was.revision()).put(JOBS, key, JobText.write(next));
+        all.ifRevision(JOBS, key, was.revision()).put(JOBS, key, JobText.write(next));
+        if (next.state() == Job.State.SUCCEEDED || next.state() == Job.State.CANCELLED) {
+            all.delete(CheckpointTable.NAME, key);
+        }
         if (!JobLifecycle.mayStartAgain(next)) {
             all.delete(SUBMISSIONS, key);
         } else {
@@ -178,6 +205,7 @@ final class JobTable {
                     .delete(JOBS, key)
                     .delete(SUBMISSIONS, key)
                     .delete(SUBMISSIONS, KeyRange.prefix(AttemptRows.prefix(each.id())))
+                    .delete(CheckpointTable.NAME, key)
                     .delete(OUTPUT, key);
         }
         return Outcome.of(database.submit(all.build()));

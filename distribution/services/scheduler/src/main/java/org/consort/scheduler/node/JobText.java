@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import org.consort.MemberId;
 import org.consort.database.Row;
 import org.consort.internal.Digests;
+import org.consort.scheduler.CheckpointPolicy;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.Job.Attempt;
 import org.consort.scheduler.JobLimits;
@@ -52,6 +53,10 @@ final class JobText {
             out.setProperty("attempt.token", String.valueOf(attempt.token()));
             out.setProperty("attempt.started", attempt.started().toString());
             out.setProperty("attempt.cancelled", String.valueOf(attempt.cancelled()));
+            attempt.slots().forEach((member, slots) -> {
+                out.setProperty("attempt.slots." + member.name(), String.valueOf(slots));
+                out.setProperty("attempt.incarnations." + member.name(), String.valueOf(member.incarnation()));
+            });
         });
         return bytes(out);
     }
@@ -80,6 +85,11 @@ final class JobText {
         spec.target().properties().forEach((name, value) -> out.setProperty("target." + name, value));
         out.setProperty("after", String.join(",", spec.after()));
         out.setProperty("attempts", String.valueOf(spec.attempts()));
+        out.setProperty("ranks", String.valueOf(spec.ranks()));
+        spec.checkpoint().ifPresent(policy -> {
+            out.setProperty("checkpoint", policy.pattern());
+            out.setProperty("copies", String.valueOf(policy.copies()));
+        });
     }
 
     /**
@@ -101,7 +111,8 @@ final class JobText {
                 in.values().containsKey("exit")
                         ? OptionalInt.of((int) in.number("exit", 0, 0, Integer.MAX_VALUE))
                         : OptionalInt.empty(),
-                in.text("why", ""));
+                in.text("why", ""),
+                List.of());
         if (job.state() == Job.State.RUNNING && job.attempt().isEmpty()) {
             throw new IllegalArgumentException("it is running without an attempt");
         }
@@ -109,12 +120,18 @@ final class JobText {
     }
 
     private static Attempt readAttempt(Settings in) {
+        Map<MemberId, Integer> slots = new TreeMap<>();
+        for (String name : in.under("slots").values().keySet()) {
+            MemberId member = new MemberId(name, in.number("incarnations." + name, 0, Long.MIN_VALUE, ANY));
+            slots.put(member, (int) in.number("slots." + name, 1, 1, JobSpec.MAX_RANKS));
+        }
         return new Attempt(
                 (int) in.number("number", 1, 1, JobSpec.MAX_COUNT),
                 new MemberId(in.text("member", ""), in.number("incarnation", 0, Long.MIN_VALUE, ANY)),
                 in.number("token", 0, 0, ANY),
                 instant(in, "started").orElse(Instant.EPOCH),
-                in.flag("cancelled", false));
+                in.flag("cancelled", false),
+                slots);
     }
 
     private static JobSpec readSpec(String id, Settings in) {
@@ -124,6 +141,7 @@ final class JobText {
             command.add(words.getOrDefault(String.valueOf(i), ""));
         }
         String after = in.text("after", "");
+        int copies = (int) in.number("copies", 1, 1, CheckpointPolicy.MAX_COPIES);
         Settings limits = in.under("limit");
         return new JobSpec(
                 id,
@@ -137,7 +155,10 @@ final class JobText {
                         Optional.ofNullable(in.values().get("target")),
                         in.under("target").values()),
                 after.isEmpty() ? List.of() : List.of(after.split(",")),
-                (int) in.number("attempts", 1, 1, JobSpec.MAX_COUNT));
+                (int) in.number("attempts", 1, 1, JobSpec.MAX_COUNT),
+                (int) in.number("ranks", 1, 1, JobSpec.MAX_RANKS),
+                Optional.ofNullable(in.values().get("checkpoint"))
+                        .map(pattern -> new CheckpointPolicy(pattern, copies)));
     }
 
     private static Optional<Instant> instant(Settings in, String name) {

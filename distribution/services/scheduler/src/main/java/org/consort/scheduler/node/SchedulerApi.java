@@ -22,12 +22,14 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
     private final JobTable table;
     private final JobRunner runner;
     private final Group group;
+    private final JobProgress progress;
     private final Set<CompletableFuture<Job>> waiting = ConcurrentHashMap.newKeySet();
 
     SchedulerApi(JobTable table, JobRunner runner, Group group) {
         this.table = table;
         this.runner = runner;
         this.group = group;
+        this.progress = new JobProgress(group, table);
     }
 
     @Override
@@ -51,14 +53,19 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
         JobSpec.checkId(id);
         CompletableFuture<Job> end = future();
         waiting.add(end);
-        var unused = end.whenComplete((job, error) -> waiting.remove(end));
+        CompletableFuture<Job> described = end.thenApply(progress::describe);
+        var unused = described.whenComplete((job, error) -> {
+            waiting.remove(end);
+            // If the caller has given up, this closes the watch.
+            end.cancel(false);
+        });
         table.whenFinished(id, end);
-        return end;
+        return described;
     }
 
     @Override
     public CompletableFuture<Optional<Job>> job(String id) {
-        return guarded(table.job(JobSpec.checkId(id)));
+        return guarded(table.job(JobSpec.checkId(id))).thenApply(job -> job.map(progress::describe));
     }
 
     @Override
@@ -66,6 +73,7 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
         return guarded(table.jobs())
                 .thenApply(all -> all.stream()
                         .map(VersionedJob::job)
+                        .map(progress::describe)
                         .sorted(Comparator.comparing(Job::index))
                         .toList());
     }

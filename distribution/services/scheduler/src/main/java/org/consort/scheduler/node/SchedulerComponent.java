@@ -1,6 +1,7 @@
 package org.consort.scheduler.node;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Hashtable;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,7 +46,7 @@ public final class SchedulerComponent implements ServiceTrackerCustomizer<Group,
     private static final String GROUP = "consort.group";
 
     private final BundleContext context;
-    private volatile Capacity capacity = new Capacity(0, false, 1);
+    private volatile Capacity capacity = new Capacity(0, false, 1, 0);
     private String group = "";
     private Optional<ServiceTracker<Group, Open>> groups = Optional.empty();
 
@@ -68,7 +69,7 @@ public final class SchedulerComponent implements ServiceTrackerCustomizer<Group,
         Settings settings = settings(configuration);
         String named = settings.text("group", "");
         try {
-            settings.allow(List.of("group", "slots", "unprotected", "history"));
+            settings.allow(List.of("group", "slots", "unprotected", "history", "disk.reserve.bytes"));
             capacity = Capacity.of(settings);
             if (named.equals(group) && groups.filter(open -> open.size() > 0).isPresent()) {
                 groups.ifPresent(open -> open.getTracked()
@@ -116,10 +117,10 @@ public final class SchedulerComponent implements ServiceTrackerCustomizer<Group,
                     .isEmpty()) {
                 throw new IllegalArgumentException("another file already configures this scheduler: remove this file");
             }
-            GroupScheduler scheduler = new GroupScheduler(
-                    context.getService(reference),
-                    Objects.toString(context.getProperty("consort.home"), System.getProperty("user.dir")),
-                    capacity);
+            String home = Objects.toString(context.getProperty("consort.home"), System.getProperty("user.dir"));
+            Path data = Path.of(Objects.toString(context.getProperty("consort.data"), home + "/data"));
+            GroupScheduler scheduler =
+                    new GroupScheduler(context.getService(reference), home, data.toAbsolutePath(), capacity);
             return new Open(
                     scheduler,
                     context.registerService(Scheduler.class, scheduler.api(), new Hashtable<>(Map.of(GROUP, group))));

@@ -23,4 +23,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
     @AttributeDefinition(description = "Number of finished jobs that the group keeps", min = "1", max = "2000")
     int history() default 1000;
+
+    @AttributeDefinition(description = "Disk space that checkpoints leave free, in bytes", min = "0")
+    long disk_reserve_bytes() default Capacity.RESERVE_BYTES;
 }

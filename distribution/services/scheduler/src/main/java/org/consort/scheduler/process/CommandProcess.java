@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +25,9 @@ public final class CommandProcess {
     private static final long GRACE_SECONDS = 5;
     private static final int BUFFER_BYTES = 8 << 10;
 
+    /** A program with its arguments, and the variables that it gets in addition to those of its job. */
+    public record Invocation(List<String> command, Map<String, String> variables) {}
+
     private final Process process;
     private final ProcessTree tree;
     private final OutputTail tail;
@@ -38,23 +42,25 @@ public final class CommandProcess {
     }
 
     /**
-     * Starts the command of a job.
+     * Starts a command with the directory, variables and limits of a job.
      *
      * @param tree to which it will belong
      * @param ended completes, on a separate thread, when the command and all its processes have ended
      * @throws IOException if it can't be started, for example because the directory does not exist
      */
-    public static CommandProcess begin(Job job, ProcessTree tree, CompletableFuture<ExitStatus> ended)
-            throws IOException {
+    public static CommandProcess begin(
+            Job job, Invocation invocation, ProcessTree tree, CompletableFuture<ExitStatus> ended) throws IOException {
         JobSpec spec = job.spec();
-        ProcessBuilder builder = new ProcessBuilder(commandOf(spec));
+        ProcessBuilder builder = new ProcessBuilder(commandOf(spec, invocation));
         spec.directory().map(File::new).ifPresent(builder::directory);
         builder.environment().put("CONSORT_JOB", spec.id());
+        builder.environment().put("CONSORT_RANKS", String.valueOf(spec.ranks()));
         job.attempt().ifPresent(attempt -> {
             builder.environment().put("CONSORT_ATTEMPT", String.valueOf(attempt.number()));
             builder.environment().put("CONSORT_TOKEN", String.valueOf(attempt.token()));
         });
         builder.environment().putAll(spec.environment());
+        builder.environment().putAll(invocation.variables());
         tree.adopt(builder);
         builder.redirectInput(new File("/dev/null")).redirectErrorStream(true);
         CommandProcess run = new CommandProcess(builder.start(), tree, spec.limits());
@@ -63,14 +69,14 @@ public final class CommandProcess {
     }
 
     /** The command runs in its own session, so that Ctrl-C in the container's terminal does not interrupt its jobs. */
-    static List<String> commandOf(JobSpec spec) {
+    static List<String> commandOf(JobSpec spec, Invocation invocation) {
         StringBuilder limits = new StringBuilder();
         spec.limits().cpu().ifPresent(cpu -> limits.append(limit("-t", cpu.toSeconds())));
         if (spec.limits().memoryBytes() > 0) {
             limits.append(limit("-v", Math.max(1, spec.limits().memoryBytes() >> 10)));
         }
         List<String> command = new ArrayList<>(List.of("setsid", "sh", "-c", limits + "exec \"$@\"", "consort-job"));
-        command.addAll(spec.command());
+        command.addAll(invocation.command());
         return command;
     }
 

@@ -112,7 +112,9 @@ class JobLifecycleTest {
                         .output(0))
                 .at(new JobTarget(Optional.of("b"), Map.of("role", "worker")))
                 .after("x", "y")
-                .attempts(3);
+                .attempts(3)
+                .ranks(4)
+                .checkpoint("restart.{a,b}*", 3);
         Job queued = JobLifecycle.written(JobLifecycle.submitted(spec, NOW), 10);
         Job running = JobLifecycle.written(JobLifecycle.begun(queued, A, NOW), 20);
 
@@ -139,6 +141,10 @@ class JobLifecycleTest {
         assertThrows(IllegalArgumentException.class, () -> JobSpec.of("x\0"));
         assertThrows(IllegalArgumentException.class, () -> JobSpec.of("x").environment("A=B", ""));
         assertThrows(IllegalArgumentException.class, () -> JobSpec.of("x").attempts(0));
+        assertThrows(IllegalArgumentException.class, () -> JobSpec.of("x").ranks(0));
+        assertThrows(IllegalArgumentException.class, () -> JobSpec.of("x").checkpoint("../r.*", 2));
+        assertThrows(IllegalArgumentException.class, () -> JobSpec.of("x").checkpoint("r.[", 2));
+        assertThrows(IllegalArgumentException.class, () -> JobSpec.of("x").checkpoint("r.*", 0));
         assertThrows(IllegalArgumentException.class, () -> JobSpec.of("x".repeat(JobSpec.MAX_COMMAND_LENGTH + 1)));
     }
 

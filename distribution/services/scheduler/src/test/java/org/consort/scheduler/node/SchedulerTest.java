@@ -7,6 +7,8 @@ import static org.consort.scheduler.Job.State.QUEUED;
 import static org.consort.scheduler.Job.State.RUNNING;
 import static org.consort.scheduler.Job.State.SKIPPED;
 import static org.consort.scheduler.Job.State.SUCCEEDED;
+import static org.consort.scheduler.node.TestMembers.AWAIT;
+import static org.consort.scheduler.node.TestMembers.get;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -40,7 +42,6 @@ import org.consort.scheduler.JobTarget;
 import org.consort.scheduler.Scheduler;
 import org.consort.scheduler.SchedulerError;
 import org.consort.spi.Settings;
-import org.consort.testkit.transport.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,11 +53,9 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(value = OS.LINUX, disabledReason = "jobs need setsid and /proc")
 class SchedulerTest {
 
-    private static final int TIMEOUT_SECONDS = 60;
-    private static final Await AWAIT = Await.real(TIMEOUT_SECONDS * 1000L);
     private static final int KEPT = 50;
-    private static final Capacity TWO = new Capacity(2, true, KEPT);
-    private static final Capacity NONE = new Capacity(0, true, KEPT);
+    private static final Capacity TWO = new Capacity(2, true, KEPT, 0);
+    private static final Capacity NONE = new Capacity(0, true, KEPT, 0);
 
     @TempDir
     private Path folder;
@@ -76,7 +75,7 @@ class SchedulerTest {
     @Test
     void jobs_from_before_the_group_was_protected_never_run() throws Exception {
         for (int member = 0; member < 3; member++) {
-            members.scheduler(member).resize(new Capacity(2, false, KEPT));
+            members.scheduler(member).resize(new Capacity(2, false, KEPT, 0));
         }
         Scheduler scheduler = members.at(0);
         Job queued = get(scheduler.submit(JobSpec.of("true").id("queued").attempts(2)));
@@ -124,7 +123,7 @@ class SchedulerTest {
     @Test
     void a_member_that_is_no_operator_cannot_repeat_a_job_whose_member_is_alive() throws Exception {
         members.close();
-        members = new TestMembers(folder, "a", new Capacity(3, true, KEPT), NONE, NONE, NONE);
+        members = new TestMembers(folder, "a", new Capacity(3, true, KEPT, 0), NONE, NONE, NONE);
         Scheduler operator = members.at(0);
         JobTable intruder = new JobTable(members.group(3).get(Database.class));
         List<String> ids = List.of("reset", "requeued", "seized");
@@ -145,7 +144,7 @@ class SchedulerTest {
         }
         members.leave(3);
         await("seized", QUEUED);
-        members.scheduler(1).resize(new Capacity(4, true, KEPT));
+        members.scheduler(1).resize(new Capacity(4, true, KEPT, 0));
         get(operator.submit(JobSpec.of("true").id("last")));
         get(operator.finished("last"));
 
@@ -390,10 +389,6 @@ class SchedulerTest {
         AWAIT.until(
                 id + " is " + state,
                 () -> get(members.at(2).job(id)).orElseThrow().state() == state);
-    }
-
-    private static <T> T get(CompletableFuture<T> future) {
-        return future.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     }
 
     private static ErrorCode refusal(CompletableFuture<?> future) {

@@ -4,14 +4,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.Node;
 import org.consort.NodeSettings;
+import org.consort.database.Database;
+import org.consort.scheduler.Job;
 import org.consort.scheduler.Scheduler;
+import org.consort.testkit.transport.Await;
 
 /** Complete nodes of one group in this JVM, each with a scheduler. Their names are a, b and c. */
 final class TestMembers implements AutoCloseable {
+
+    private static final int TIMEOUT_SECONDS = 60;
+
+    static final Await AWAIT = Await.real(TIMEOUT_SECONDS * 1000L);
 
     private final List<Node> nodes = new ArrayList<>();
     private final List<Group> groups = new ArrayList<>();
@@ -38,7 +49,7 @@ final class TestMembers implements AutoCloseable {
                     .with("security.secrets", secrets.toString()));
             groups.add(group);
             group.joined().join();
-            schedulers.add(new GroupScheduler(group, folder.resolve(name).toString(), capacity));
+            schedulers.add(new GroupScheduler(group, folder.resolve(name).toString(), folder.resolve(name), capacity));
         }
     }
 
@@ -60,12 +71,42 @@ final class TestMembers implements AutoCloseable {
         return schedulers.get(member);
     }
 
+    JobTable table(int member) {
+        return new JobTable(group(member).get(Database.class));
+    }
+
+    /** Waits until the last member sees a job in some state. */
+    Job await(String id, String what, Predicate<Job> condition) {
+        AtomicReference<Job> seen = new AtomicReference<>();
+        try {
+            AWAIT.until(id + " " + what, () -> {
+                seen.set(get(at(nodes.size() - 1).job(id)).orElseThrow());
+                return condition.test(seen.get());
+            });
+        } catch (AssertionError e) {
+            throw new AssertionError(e.getMessage() + ": " + seen, e);
+        }
+        return seen.get();
+    }
+
+    static Capacity slots(int count) {
+        return new Capacity(count, true, 50, 0);
+    }
+
+    static <T> T get(CompletableFuture<T> future) {
+        return future.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+    }
+
     /** Replaces the scheduler of a member that stays in the group. */
     void reopen(int member, Path folder, Capacity capacity) throws Exception {
         schedulers.get(member).close();
         schedulers.set(
                 member,
-                new GroupScheduler(groups.get(member), folder.resolve("again").toString(), capacity));
+                new GroupScheduler(
+                        groups.get(member),
+                        folder.resolve("again").toString(),
+                        folder.resolve(groups.get(member).self().name()),
+                        capacity));
     }
 
     /** Makes the member leave. */

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +23,7 @@ import org.consort.MemberId;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobLimits;
 import org.consort.scheduler.JobSpec;
+import org.consort.scheduler.process.CommandProcess.Invocation;
 import org.consort.testkit.transport.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -98,7 +100,8 @@ class CommandProcessTest {
             // Root is exempt from the limits.
             command.addAll(0, List.of("setpriv", "--reuid=65534", "--clear-groups"));
         }
-        command.addAll(CommandProcess.commandOf(JobSpec.of("echo", "ran").limits(JobLimits.NONE.memory(200 << 20))));
+        JobSpec spec = JobSpec.of("echo", "ran").limits(JobLimits.NONE.memory(200 << 20));
+        command.addAll(CommandProcess.commandOf(spec, new Invocation(spec.command(), Map.of())));
 
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
 
@@ -134,7 +137,7 @@ class CommandProcessTest {
     void one_that_is_ended_may_say_good_bye() throws Exception {
         Path ready = folder.resolve("ready");
         CompletableFuture<ExitStatus> ended = new CompletableFuture<>();
-        CommandProcess run = CommandProcess.begin(
+        CommandProcess run = begin(
                 job(JobSpec.shell(
                         "trap 'echo bye; exit 3' TERM; echo $$ > " + ready + "; while :; do sleep 0.1; done")),
                 tree(),
@@ -155,8 +158,8 @@ class CommandProcessTest {
         CompletableFuture<ExitStatus> ended = new CompletableFuture<>();
         OrphanReaper reaper = tree().startReaper();
         OrphanReaper relieved = tree().startReaper();
-        CommandProcess.begin(job(JobSpec.shell(STUBBORN.formatted(orphan))), tree().of("job"), ended);
-        CommandProcess other = CommandProcess.begin(
+        begin(job(JobSpec.shell(STUBBORN.formatted(orphan))), tree().of("job"), ended);
+        CommandProcess other = begin(
                 job(JobSpec.shell("echo $$ > " + stranger + "; sleep 1000")),
                 new ProcessTree(folder + "/b//"),
                 new CompletableFuture<>());
@@ -177,8 +180,13 @@ class CommandProcessTest {
 
     private ExitStatus run(JobSpec spec) throws Exception {
         CompletableFuture<ExitStatus> ended = new CompletableFuture<>();
-        CommandProcess.begin(job(spec), tree().of(spec.id()), ended);
+        begin(job(spec), tree().of(spec.id()), ended);
         return ended.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private static CommandProcess begin(Job job, ProcessTree tree, CompletableFuture<ExitStatus> ended)
+            throws IOException {
+        return CommandProcess.begin(job, new Invocation(job.spec().command(), Map.of()), tree, ended);
     }
 
     private ProcessTree tree() {
@@ -190,11 +198,12 @@ class CommandProcessTest {
                 spec,
                 41,
                 Job.State.RUNNING,
-                Optional.of(new Job.Attempt(1, new MemberId("a", 1), 42, Instant.EPOCH, false)),
+                Optional.of(new Job.Attempt(1, new MemberId("a", 1), 42, Instant.EPOCH, false, Map.of())),
                 Instant.EPOCH,
                 Optional.empty(),
                 OptionalInt.empty(),
-                "");
+                "",
+                List.of());
     }
 
     private static void await(Path file) {

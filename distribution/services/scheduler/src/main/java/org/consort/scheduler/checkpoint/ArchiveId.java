@@ -1,0 +1,38 @@
+package org.consort.scheduler.checkpoint;
+
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.consort.spi.ByteReader;
+import org.consort.spi.MalformedException;
+
+/**
+ * Identifies the archive of a checkpoint. It is also the name of the file, so a member can verify its copy without any other information.
+ *
+ * @param job the id of the job
+ * @param token of the attempt that wrote it
+ * @param sequence rises with each checkpoint of the job
+ * @param sha256 of the archive, in hexadecimal
+ */
+public record ArchiveId(String job, long token, long sequence, String sha256) {
+
+    private static final Pattern NAME =
+            Pattern.compile("([A-Za-z0-9._-]{1,64})\\.([0-9]{1,18})\\.([0-9]{1,18})\\.([0-9a-f]{64})\\.zip");
+
+    /** Reads a file name. Throws {@link MalformedException} unless it is that of an archive. */
+    public static ArchiveId read(ByteReader in) {
+        return parse(in.getText()).orElseThrow(() -> new MalformedException("an invalid name of a checkpoint"));
+    }
+
+    static Optional<ArchiveId> parse(String fileName) {
+        Matcher parts = NAME.matcher(fileName);
+        return parts.matches()
+                ? Optional.of(new ArchiveId(
+                        parts.group(1), Long.parseLong(parts.group(2)), Long.parseLong(parts.group(3)), parts.group(4)))
+                : Optional.empty();
+    }
+
+    public String fileName() {
+        return job + "." + token + "." + sequence + "." + sha256 + ".zip";
+    }
+}

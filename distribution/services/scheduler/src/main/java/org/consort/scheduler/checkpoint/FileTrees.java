@@ -1,0 +1,119 @@
+package org.consort.scheduler.checkpoint;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
+import java.util.zip.ZipFile;
+import java.util.zip.ZipOutputStream;
+
+/** Packs, unpacks and deletes a file or a directory with its contents. Never follows a link. */
+public final class FileTrees {
+
+    /** A ZIP file's directory is in memory while it is written or read. */
+    private static final int MAX_FILES = 10_000;
+
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    private FileTrees() {}
+
+    /** Writes an uncompressed ZIP file, and closes the stream. */
+    static void pack(Path root, OutputStream out) throws IOException {
+        try (Stream<Path> walk = Files.walk(root);
+                ZipOutputStream zip = new UncompressedZip(out)) {
+            List<Path> files = walk.limit(MAX_FILES + 1).toList();
+            if (files.size() > MAX_FILES) {
+                throw new IOException("it has more than " + MAX_FILES + " files: combine them with tar");
+            }
+            for (Path file : files) {
+                String name = root.getFileName().resolve(root.relativize(file)).toString();
+                if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
+                    zip.putNextEntry(new ZipEntry(name + "/"));
+                } else if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+                    zip.putNextEntry(new ZipEntry(name));
+                    Files.copy(file, zip);
+                } else {
+                    throw new IOException("'" + name + "' is a link or a special file: use only files and directories");
+                }
+            }
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private static final class UncompressedZip extends ZipOutputStream {
+
+        UncompressedZip(OutputStream out) {
+            super(out);
+            setLevel(Deflater.NO_COMPRESSION);
+            buf = new byte[BUFFER_BYTES];
+        }
+    }
+
+    /**
+     * Replaces the contents of a directory with what was packed, and returns its path.
+     *
+     * @throws ZipException if {@link #pack} can't have written the archive, for example because a path leaves the directory
+     */
+    static Path unpack(Path archive, Path directory) throws IOException {
+        delete(directory);
+        Files.createDirectories(directory);
+        try (ZipFile zip = new ZipFile(archive.toFile())) {
+            if (zip.size() == 0 || zip.size() > MAX_FILES) {
+                throw new ZipException("it has " + zip.size() + " files");
+            }
+            for (ZipEntry entry : zip.stream().toList()) {
+                Path file = directory.resolve(entry.getName()).normalize();
+                if (!file.startsWith(directory.normalize())) {
+                    throw new ZipException("the path '" + entry.getName() + "' leaves its directory");
+                } else if (entry.isDirectory()) {
+                    Files.createDirectory(file);
+                } else {
+                    try (InputStream in = zip.getInputStream(entry)) {
+                        Files.copy(in, file);
+                    }
+                }
+            }
+        }
+        return list(directory).get(0);
+    }
+
+    /** The entries of a directory; none if it does not exist. */
+    public static List<Path> list(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
+        }
+    }
+
+    /** Describes a failure for operators. The message of a {@link FileSystemException} may be just a path. */
+    public static String explain(Exception failure) {
+        String message = failure.getMessage();
+        return message == null || failure instanceof FileSystemException ? failure.toString() : message;
+    }
+
+    /** Does nothing if the path does not exist. */
+    public static void delete(Path root) throws IOException {
+        if (Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) {
+            if (!Files.isWritable(root)) {
+                Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
+            }
+            for (Path file : list(root)) {
+                delete(file);
+            }
+        }
+        Files.deleteIfExists(root);
+    }
+}

@@ -1,0 +1,139 @@
+package org.consort.scheduler.node;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.consort.Member;
+import org.consort.database.Row;
+import org.consort.scheduler.checkpoint.ArchiveId;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
+
+/**
+ * What the group knows about the checkpoints of a job.
+ *
+ * @param committed the last two checkpoints, the newest first
+ * @param sequence no checkpoint with a lower number can be committed any more
+ * @param token of the attempt that has written the note
+ * @param note where that attempt has resumed, and what keeps it from saving checkpoints
+ */
+record CheckpointRow(List<Manifest> committed, long sequence, long token, String note) {
+
+    static final CheckpointRow EMPTY = new CheckpointRow(List.of(), 0, 0, "");
+
+    private static final int FORMAT = 1;
+    private static final int KEPT = 2;
+    private static final int MAX_NOTE_LENGTH = 1000;
+
+    /**
+     * Describes a checkpoint.
+     *
+     * @param holders the nodes that have it on disk. They are names, because a disk outlives an incarnation
+     */
+    record Manifest(ArchiveId archive, String name, int attempt, long bytes, Instant written, List<String> holders) {
+
+        Manifest heldBy(Stream<String> names) {
+            return new Manifest(
+                    archive,
+                    name,
+                    attempt,
+                    bytes,
+                    written,
+                    names.distinct().sorted().toList());
+        }
+
+        List<Member> holdersAmong(List<Member> members) {
+            return members.stream()
+                    .filter(member -> holders.contains(member.name()))
+                    .toList();
+        }
+    }
+
+    /** Adds a checkpoint, and keeps the best of the others. Repeating this changes nothing. */
+    CheckpointRow with(Manifest newest, List<Member> members) {
+        if (newest.archive().sequence() < sequence) {
+            return this;
+        }
+        Stream<Manifest> older = Stream.concat(available(members).stream(), committed.stream());
+        return new CheckpointRow(
+                Stream.concat(Stream.of(newest), older).limit(KEPT).toList(),
+                newest.archive().sequence() + 1,
+                token,
+                note);
+    }
+
+    /** Sets the note, and gives up the uncommitted checkpoints before a sequence number. */
+    CheckpointRow noted(long by, long leastSequence, String text) {
+        return new CheckpointRow(
+                committed,
+                Math.max(sequence, leastSequence),
+                by,
+                text.substring(0, Math.min(text.length(), MAX_NOTE_LENGTH)));
+    }
+
+    CheckpointRow withHolders(ArchiveId archive, UnaryOperator<Stream<String>> change) {
+        List<Manifest> changed = committed.stream()
+                .map(each -> each.archive().equals(archive) ? each.heldBy(change.apply(each.holders().stream())) : each)
+                .toList();
+        return new CheckpointRow(changed, sequence, token, note);
+    }
+
+    /** The checkpoints that one of these members holds, the newest first. */
+    List<Manifest> available(List<Member> members) {
+        return committed.stream()
+                .filter(each -> !each.holdersAmong(members).isEmpty())
+                .toList();
+    }
+
+    /** Why the job can't start: it has checkpoints, but none of these members holds one. */
+    Optional<String> obstacle(List<Member> members) {
+        if (committed.isEmpty() || !available(members).isEmpty()) {
+            return Optional.empty();
+        }
+        String holders = committed.stream()
+                .flatMap(each -> each.holders().stream())
+                .distinct()
+                .collect(Collectors.joining(" or "));
+        return Optional.of(
+                holders.isEmpty()
+                        ? "all copies of its checkpoints are lost or damaged: to start over, cancel it and submit a new job"
+                        : "waits for a member that has its checkpoint: start " + holders);
+    }
+
+    byte[] write() {
+        return new ByteWriter()
+                .putByte(FORMAT)
+                .putList(
+                        committed,
+                        (out, each) -> out.putText(each.archive().fileName())
+                                .putText(each.name())
+                                .putInt(each.attempt())
+                                .putLong(each.bytes())
+                                .putLong(each.written().toEpochMilli())
+                                .putList(each.holders(), ByteWriter::putText))
+                .putLong(sequence)
+                .putLong(token)
+                .putText(note)
+                .toBytes();
+    }
+
+    /** Throws {@link MalformedException} if the row is invalid. */
+    static CheckpointRow read(Row row) {
+        ByteReader in = ByteReader.of(row.value());
+        in.check(in.getByte() == FORMAT, "an unknown format");
+        List<Manifest> committed = in.getList(
+                KEPT,
+                each -> new Manifest(
+                        ArchiveId.read(each),
+                        each.getText(),
+                        each.getInt(),
+                        each.getCounter(),
+                        Instant.ofEpochMilli(each.getLong()),
+                        each.getList(Short.MAX_VALUE, ByteReader::getText)));
+        return new CheckpointRow(committed, in.getCounter(), in.getLong(), in.getText());
+    }
+}

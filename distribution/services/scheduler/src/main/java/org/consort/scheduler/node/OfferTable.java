@@ -1,0 +1,161 @@
+package org.consort.scheduler.node;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.Outcome;
+import org.consort.Registration;
+import org.consort.View;
+import org.consort.database.CommitResult;
+import org.consort.database.Database;
+import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.RowEvent;
+import org.consort.database.Transaction;
+import org.consort.database.Watch;
+import org.consort.database.WatchListener;
+import org.consort.scheduler.JobSpec;
+
+/**
+ * One row for each member with a scheduler: how many slots it has, and how many it keeps free for a job with several ranks. Such a job starts in one
+ * transaction, on the condition that the offers which it uses are unchanged. So it gets all its slots or none. Thread-safe.
+ */
+final class OfferTable {
+
+    static final String NAME = "scheduler.offers";
+
+    private static final Pattern TEXT =
+            Pattern.compile("slots=(\\d{1,5}) reserved=(\\d{1,5}) job=(\\S*) revision=(\\d{1,18})");
+
+    /** The reservation lapses when the job no longer has this revision. */
+    record Offer(int slots, int reserved, String job, long revision) {
+
+        static Offer none(int slots) {
+            return new Offer(slots, 0, "", 0);
+        }
+
+        int reservedFor(VersionedJob queued) {
+            return queued.id().equals(job) && queued.revision() == revision ? reserved : 0;
+        }
+    }
+
+    /** An offer with the revision of its row. */
+    record Published(Member member, Offer offer, long revision) {}
+
+    /** The offers of a view's members. */
+    record Offers(List<Published> all) {
+
+        List<Member> members() {
+            return all.stream().map(Published::member).toList();
+        }
+
+        /** Why a job with several ranks could not start even if all slots were free. */
+        Optional<String> obstacle(JobSpec spec, Predicate<String> isOperator) {
+            List<Published> eligible = all.stream()
+                    .filter(each -> each.offer().slots() > 0 && spec.target().allows(each.member()))
+                    .toList();
+            int slots = eligible.stream().mapToInt(each -> each.offer().slots()).sum();
+            if (slots < spec.ranks()) {
+                return Optional.of("needs " + spec.ranks() + " slots, but the members that may run it have " + slots);
+            }
+            return eligible.stream()
+                            .anyMatch(each -> isOperator.test(each.member().name()))
+                    ? Optional.empty()
+                    : Optional.of("needs a slot on a member in security.operators, which starts the other ranks");
+        }
+
+        /** Assigns the ranks to the first member and as few others as possible. Empty if they have not reserved enough slots. */
+        Map<MemberId, Integer> place(VersionedJob queued, MemberId first) {
+            List<Published> sorted = all.stream()
+                    .filter(each -> queued.job().spec().target().allows(each.member()))
+                    .sorted(Comparator.comparing(
+                                    (Published each) -> !each.member().id().equals(first))
+                            .thenComparingInt(each -> -each.offer().reservedFor(queued)))
+                    .toList();
+            Map<MemberId, Integer> slots = new HashMap<>();
+            int missing = queued.job().spec().ranks();
+            for (Published each : sorted) {
+                int taken = Math.min(missing, each.offer().reservedFor(queued));
+                if (taken > 0) {
+                    slots.put(each.member().id(), taken);
+                    missing -= taken;
+                }
+            }
+            return missing == 0 && slots.containsKey(first) ? slots : Map.of();
+        }
+
+        /** Begins a transaction that fails if one of these members has changed its offer. */
+        Transaction.Builder ifUnchanged(Set<MemberId> members) {
+            Transaction.Builder conditions = Transaction.builder();
+            all.stream()
+                    .filter(each -> members.contains(each.member().id()))
+                    .forEach(each ->
+                            conditions.ifRevision(NAME, Key.of(each.member().name()), each.revision()));
+            return conditions;
+        }
+    }
+
+    private final Database database;
+
+    OfferTable(Database database) {
+        this.database = database;
+    }
+
+    /** Reads this member's replica. */
+    Offers in(View view) {
+        return new Offers(
+                view.members().stream().flatMap(member -> of(member).stream()).toList());
+    }
+
+    /** A row counts only if this incarnation has written it. */
+    Optional<Published> of(Member member) {
+        return database.get(NAME, Key.of(member.name()))
+                .filter(row -> row.writer().equals(Optional.of(member.id())))
+                .flatMap(row -> TEXT.matcher(row.text())
+                        .results()
+                        .findFirst()
+                        .map(text -> new Offer(
+                                Integer.parseInt(text.group(1)),
+                                Integer.parseInt(text.group(2)),
+                                text.group(3),
+                                Long.parseLong(text.group(4))))
+                        .map(offer -> new Published(member, offer, row.revision())));
+    }
+
+    /** Writes an offer. If it replaces a reservation, it fails if that job has started meanwhile, since the slots are then not free. */
+    CompletableFuture<Outcome<CommitResult>> publish(Member self, Offer offer, Optional<Offer> replaced) {
+        Transaction.Builder write = Transaction.builder();
+        replaced.ifPresent(old -> write.ifRevision(JobTable.JOBS, Key.of(old.job()), old.revision()));
+        String text = "slots=" + offer.slots() + " reserved=" + offer.reserved() + " job=" + offer.job() + " revision="
+                + offer.revision();
+        return Outcome.of(database.submit(write.put(NAME, Key.of(self.name()), text.getBytes(StandardCharsets.UTF_8))
+                .build()));
+    }
+
+    CompletableFuture<Long> withdraw(MemberId self) {
+        return database.delete(NAME, Key.of(self.name()));
+    }
+
+    Registration watch(Runnable changed) {
+        return database.watch(Watch.of(NAME, KeyRange.all()), new WatchListener() {
+            @Override
+            public void changed(long revision, List<RowEvent> events) {
+                changed.run();
+            }
+
+            @Override
+            public void compacted(long after, long to) {
+                changed.run();
+            }
+        });
+    }
+}

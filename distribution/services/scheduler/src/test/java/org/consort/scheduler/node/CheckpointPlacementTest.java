@@ -1,0 +1,53 @@
+package org.consort.scheduler.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.scheduler.checkpoint.ArchiveId;
+import org.consort.scheduler.node.CheckpointRow.Manifest;
+import org.junit.jupiter.api.Test;
+
+/** Which checkpoints are kept, and where. */
+class CheckpointPlacementTest {
+
+    private static final Member A = member("a", "10.0.0.1:7800");
+    private static final Member B = member("b", "10.0.0.1:7801");
+    private static final Member C = member("c", "10.0.0.2:7800");
+    private static final List<Member> ALL = List.of(A, B, C);
+
+    @Test
+    void a_copy_goes_to_another_host_if_there_is_one() {
+        assertEquals(C, CheckpointReplicator.preferOtherHost(List.of(B, C), List.of(A)));
+        assertEquals(B, CheckpointReplicator.preferOtherHost(List.of(B), List.of(A)));
+    }
+
+    @Test
+    void a_checkpoint_without_holders_is_dropped_before_an_older_one() {
+        CheckpointRow row = CheckpointRow.EMPTY.with(checkpoint(1, "a"), ALL).with(checkpoint(2, "gone"), ALL);
+
+        assertEquals(
+                List.of(checkpoint(3, "b"), checkpoint(1, "a")),
+                row.with(checkpoint(3, "b"), ALL).committed());
+    }
+
+    @Test
+    void a_repeated_or_abandoned_commit_changes_nothing() {
+        CheckpointRow row = CheckpointRow.EMPTY.with(checkpoint(1, "a"), ALL);
+        CheckpointRow later = row.noted(1, 3, "");
+
+        assertEquals(row, row.with(checkpoint(1, "a"), ALL));
+        assertEquals(later, later.with(checkpoint(2, "a"), ALL));
+    }
+
+    private static Manifest checkpoint(int sequence, String holder) {
+        return new Manifest(new ArchiveId("job", 1, sequence, ""), "restart", 1, 1, Instant.EPOCH, List.of(holder));
+    }
+
+    private static Member member(String name, String address) {
+        return new Member(0, new MemberId(name, 1), Map.of("tcp", address), Map.of());
+    }
+}

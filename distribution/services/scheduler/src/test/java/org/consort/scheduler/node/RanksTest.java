@@ -1,0 +1,219 @@
+package org.consort.scheduler.node;
+
+import static org.consort.scheduler.Job.State.CANCELLED;
+import static org.consort.scheduler.Job.State.FAILED;
+import static org.consort.scheduler.Job.State.QUEUED;
+import static org.consort.scheduler.Job.State.RUNNING;
+import static org.consort.scheduler.Job.State.SUCCEEDED;
+import static org.consort.scheduler.node.TestMembers.AWAIT;
+import static org.consort.scheduler.node.TestMembers.get;
+import static org.consort.scheduler.node.TestMembers.slots;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.consort.Outcome;
+import org.consort.Recipient;
+import org.consort.database.DatabaseError;
+import org.consort.database.Transaction;
+import org.consort.scheduler.Job;
+import org.consort.scheduler.JobSpec;
+import org.consort.scheduler.Scheduler;
+import org.consort.scheduler.node.OfferTable.Offer;
+import org.consort.scheduler.node.OfferTable.Offers;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members a and b have two slots each. Only a is an operator, so it runs the commands of jobs with several ranks. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "jobs need setsid and /proc")
+class RanksTest {
+
+    @TempDir
+    private Path folder;
+
+    private TestMembers members;
+    private Scheduler scheduler;
+
+    @BeforeEach
+    void open() throws Exception {
+        members = new TestMembers(folder, "a", slots(2), slots(2), slots(0));
+        scheduler = members.at(0);
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        members.close();
+    }
+
+    @Test
+    void the_command_starts_processes_on_the_members_in_its_host_file() {
+        String line =
+                "cat $CONSORT_HOSTFILE; consort-rsh c true; consort-rsh b 'echo $CONSORT_RANKS ${CONSORT_FAMILY%//*}; exit 7'";
+        get(scheduler.submit(JobSpec.shell(line).id("wide").ranks(4).attempts(2)));
+
+        Job job = get(scheduler.finished("wide"));
+
+        assertEquals(List.of(FAILED, 7, 1), List.of(job.state(), job.exitCode().orElse(0), JobLifecycle.starts(job)));
+        assertEquals(
+                List.of(
+                        "localhost slots=2",
+                        "b slots=2",
+                        "consort-rsh: 'c' is not in $CONSORT_HOSTFILE",
+                        "4 " + folder.resolve("b")),
+                get(scheduler.output("wide")).orElseThrow().text().lines().toList());
+    }
+
+    @Test
+    void a_job_waits_for_all_its_slots_and_holds_up_later_jobs_only_if_it_fits() {
+        get(scheduler.submit(JobSpec.of("true").id("huge").ranks(5)));
+        members.await(
+                "huge",
+                "does not fit",
+                job -> job.detail().equals("needs 5 slots, but the members that may run it have 4"));
+        get(scheduler.submit(JobSpec.of("sleep", "1000").id("first")));
+        members.await("first", "runs", job -> job.state() == RUNNING);
+        List<String> ids = List.of("wide", "also-wide", "small");
+        for (String id : ids) {
+            String line = "echo $CONSORT_JOB >> order; sleep 0.1; echo $CONSORT_JOB >> order";
+            get(scheduler.submit(
+                    JobSpec.shell(line).id(id).directory(folder.toString()).ranks(id.equals("small") ? 1 : 4)));
+        }
+        AWAIT.until(
+                "three slots are reserved",
+                () -> offers().all().stream()
+                                .mapToInt(each -> each.offer().reserved())
+                                .sum()
+                        == 3);
+        ids.forEach(
+                id -> assertEquals(QUEUED, get(scheduler.job(id)).orElseThrow().state()));
+
+        get(scheduler.cancel("first"));
+
+        get(scheduler.finished("small"));
+        assertEquals("wide wide also-wide also-wide small small", read("order").replace('\n', ' '));
+    }
+
+    @Test
+    @Tag("full")
+    void neither_a_start_nor_a_new_offer_can_rely_on_an_outdated_reservation() {
+        get(scheduler.submit(JobSpec.of("true").id("huge").ranks(5)));
+        AWAIT.until("all have made an offer", () -> offers().all().size() == 3);
+        Offers before = offers();
+        JobTable table = members.table(0);
+        VersionedJob queued = table.known("huge").orElseThrow();
+
+        members.scheduler(1).resize(slots(1));
+        AWAIT.until("b has changed its offer", () -> !offers().equals(before));
+        Transaction.Builder start = before.ifUnchanged(Set.of(members.group(1).self()));
+        assertTrue(get(table.replace(queued, queued.job(), Optional.empty(), start))
+                .isRejected(DatabaseError.CONFLICT));
+
+        get(scheduler.cancel("huge"));
+        Optional<Offer> old = Optional.of(new Offer(2, 2, "huge", queued.revision()));
+        assertTrue(get(table.offers().publish(before.members().get(0), Offer.none(2), old))
+                .isRejected(DatabaseError.CONFLICT));
+    }
+
+    @Test
+    @Tag("full")
+    void a_member_that_leaves_ends_the_attempt_even_if_nothing_runs_there() {
+        get(scheduler.submit(JobSpec.shell("[ $CONSORT_ATTEMPT = 2 ] || sleep 1000")
+                .id("wide")
+                .ranks(4)
+                .attempts(2)));
+        members.await("wide", "runs", job -> job.state() == RUNNING);
+
+        members.leave(1);
+
+        assertRunsAgain("member b left the group during attempt 1");
+    }
+
+    @Test
+    void a_failure_that_a_lost_member_has_caused_is_not_the_result() throws Exception {
+        startRankAtB();
+
+        members.scheduler(1).close();
+
+        assertRunsAgain("the ranks on member b were lost");
+    }
+
+    @Test
+    @Tag("full")
+    void the_other_members_end_their_processes_when_the_first_one_leaves() {
+        ProcessHandle rank = startRankAtB();
+
+        members.leave(0);
+
+        AWAIT.until("the rank has ended", () -> !rank.isAlive());
+    }
+
+    @Test
+    void a_member_runs_commands_only_for_an_operator_and_only_during_the_attempt() {
+        ProcessHandle rank = startRankAtB();
+        Job job = get(scheduler.job("wide")).orElseThrow();
+
+        assertTrue(runs(job, 0, 1));
+        assertFalse(runs(job, 2, 1), "c is no operator");
+        assertFalse(runs(job, 0, 2), "c has no slot");
+        get(scheduler.cancel("wide"));
+        assertEquals(CANCELLED, get(scheduler.finished("wide")).state());
+        assertFalse(rank.isAlive());
+        AWAIT.until("b refuses", () -> !runs(job, 0, 1));
+    }
+
+    private boolean runs(Job job, int from, int at) {
+        Recipient server = members.group(from)
+                .subject(RemoteShellServer.SUBJECT)
+                .to(members.group(at).self());
+        return get(Outcome.of(server.ask(RemoteShellServer.request(job, Optional.of("true")), Duration.ofMinutes(1))))
+                .isDone();
+    }
+
+    private ProcessHandle startRankAtB() {
+        String line = "[ $CONSORT_ATTEMPT = 2 ] || consort-rsh b 'echo $$ > draft; mv draft pid; exec sleep 1000'";
+        get(scheduler.submit(JobSpec.shell(line)
+                .id("wide")
+                .directory(folder.toString())
+                .ranks(4)
+                .attempts(2)));
+        AWAIT.until("it runs at b", () -> Files.exists(folder.resolve("pid")));
+        return ProcessHandle.of(Long.parseLong(read("pid"))).orElseThrow();
+    }
+
+    private void assertRunsAgain(String why) {
+        Job queued = members.await("wide", "has ended", job -> job.state() != RUNNING);
+        assertTrue(queued.state() == QUEUED && queued.detail().startsWith(why), queued.toString());
+        members.scheduler(2).resize(slots(2));
+        Job job = get(scheduler.finished("wide"));
+        assertEquals(SUCCEEDED, job.state());
+        assertEquals(
+                Map.of(members.group(0).self(), 2, members.group(2).self(), 2),
+                job.attempt().orElseThrow().slots());
+    }
+
+    private Offers offers() {
+        return members.table(0).offers().in(members.group(0).view());
+    }
+
+    private String read(String file) {
+        try {
+            return Files.readString(folder.resolve(file)).strip();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
