@@ -80,7 +80,7 @@ public final class GogoCommands {
 
     private void execute(CommandSession session, String verb, List<String> words) throws InterruptedException {
         PrintStream out = session.getConsole();
-        if (CommandLine.wantsHelp(words)) {
+        if (CommandRunner.wantsHelp(verb, words, "")) {
             out.print(help(verb));
             return;
         }

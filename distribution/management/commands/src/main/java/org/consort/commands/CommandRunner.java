@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Runs one command of the {@link CommandCatalogue}. All failures are {@link CommandException}s. */
 public final class CommandRunner {
@@ -58,6 +59,22 @@ public final class CommandRunner {
                             + candidates.stream()
                                     .map(each -> "\nusage: " + each.usage())
                                     .collect(Collectors.joining()));
+        }
+    }
+
+    /** Whether the words after a verb ask for help. After the name of a program to run, {@code -h} is an argument of that program. */
+    public static boolean wantsHelp(String verb, List<String> words, String moreOptions) {
+        if (!CommandLine.hasFlag(words, "-h")
+                || CommandLine.hasFlag(words, "--help")
+                || !CommandCatalogue.verbs().contains(verb)) {
+            return CommandLine.wantsHelp(words);
+        }
+        List<String> before = Stream.concat(Stream.of(verb), words.stream().limit(words.indexOf("-h")))
+                .toList();
+        try {
+            return !new CommandRunner(before, moreOptions).command.usage().contains(" COMMAND...");
+        } catch (CommandException incomplete) {
+            return true;
         }
     }
 

@@ -64,6 +64,19 @@ class CommandTest {
         assertEquals(expected, request(line));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "submit df -h, false",
+        "submit --json df -h /, false",
+        "submit -h, true",
+        "submit --id x -h, true",
+        "submit df --help, true",
+        "cancel x -h, true"
+    })
+    void an_h_after_the_program_of_a_job_is_its_argument(String words, boolean isHelp) {
+        assertEquals(isHelp, CommandRunner.wantsHelp("job", List.of(words.split(" ")), ""));
+    }
+
     @Test
     void the_options_of_a_job_reach_the_scheduler_in_its_units() {
         String sent = request(

@@ -53,7 +53,7 @@ public final class Main {
                                 + ". 'consort help' lists all commands");
             } else if (verb.equals("shell")) {
                 return shell(rest);
-            } else if (CommandLine.wantsHelp(rest)) {
+            } else if (CommandRunner.wantsHelp(verb, rest, Help.NODE_OPTIONS)) {
                 // The script executes the output of 'run'.
                 System.out.print(verb.equals("run") ? "printf %s " + Lifecycle.quote(Help.of(verb)) : Help.of(verb));
                 return 0;
