@@ -85,6 +85,16 @@ final class CannedNode implements AutoCloseable {
         pulse = next.deepCopy();
     }
 
+    /** Gives the node a scheduler with these jobs. */
+    void showJobs(String open, String finished) throws IOException {
+        for (String page : List.of(open, finished)) {
+            openApi.check(new Curl("GET", address() + "v1/groups/main/jobs", ""), 200, page);
+        }
+        server.createContext(
+                "/v1/groups/main/jobs",
+                exchange -> answer(exchange, 200, exchange.getRequestURI().getQuery() == null ? open : finished));
+    }
+
     /** How the node answers changes of the stack. */
     void refuse(int status, String why) {
         refusalStatus = status;

@@ -81,6 +81,28 @@ class ConsolePageTest {
     }
 
     @Test
+    void a_job_shows_its_attempt_its_last_checkpoint_and_missing_copies() throws Exception {
+        node.showJobs("""
+                {"count": 1, "jobs": [{"id": "melt", "state": "RUNNING", "why": "resumed from restart.400", "command": ["./run.sh"], "place": 2,
+                 "submitted": "2026-12-17T10:00:00Z", "attempt": 2, "attempts": 5, "ranks": 4, "slots": {"a": 2, "c": 2}, "copies": 2,
+                 "checkpoints": [{"name": "restart.900", "attempt": 2, "bytes": 353000, "written": "2026-12-17T10:05:00Z", "holders": ["c"]}]}]}
+                """, """
+                {"count": 1, "jobs": [{"id": "report", "state": "FAILED", "exitCode": 3, "why": "", "command": ["report"], "place": 1,
+                 "submitted": "2026-12-17T09:00:00Z", "attempt": 1, "attempts": 1, "ranks": 1, "slots": {"b": 1}}]}
+                """);
+        open(CannedNode.pulse("ring", THREE));
+
+        browser.click("#jobs summary", "Jobs");
+
+        for (String text :
+                List.of("resumed from restart.400", "2 of 5", "a × 2 and c × 2", "restart.900", "exit code 3")) {
+            browser.await("#jobs", text);
+        }
+        browser.await("#jobs .bad", "1 of 2");
+        browser.screenshot("jobs");
+    }
+
+    @Test
     void a_warning_of_a_group_that_continues_is_shown() throws Exception {
         ObjectNode pulse = CannedNode.pulse("ring", THREE);
         pulse.withObject("/group").put("why", "another group with this name is running, with x");

@@ -3,6 +3,7 @@
 import { byId, h, setText } from "./dom.js";
 import { Feed, problem } from "./feed.js";
 import { Figure } from "./figure.js";
+import { Jobs } from "./jobs.js";
 import { Table, consoleOf, linkTo } from "./members.js";
 import { Plot } from "./plot.js";
 import { History, Log } from "./record.js";
@@ -53,6 +54,7 @@ class Page {
     this.log.find.value = asked().get("find") ?? "";
     this.feed = new Feed(group, (pulse) => this.show(pulse), (text) => this.trouble(text));
     this.tabs();
+    new Jobs(byId("jobs"), group);
   }
 
   show({ before, rates, group, events }) {
