@@ -1,7 +1,9 @@
 package org.consort;
 
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -12,16 +14,18 @@ import java.util.TreeMap;
  * @param transports the settings of each transport by its name, for example {@code tcp → {port=7800}}. If the name is not a transport type,
  *     the setting {@code type} is required, as in {@code fast → {type=tcp, port=7900}}
  * @param shutdownHook whether {@link Node#start} registers a hook that closes the node when the JVM shuts down, as it does on SIGTERM
+ * @param data the directory in which the node keeps its files, in a subdirectory with its name. If empty, the system property {@code consort.data} applies
  */
 public record NodeSettings(
         String name,
         Map<String, String> properties,
         Map<String, Map<String, String>> transports,
-        boolean shutdownHook) {
+        boolean shutdownHook,
+        Optional<Path> data) {
 
     /** Creates settings with a shutdown hook. */
     public NodeSettings(String name, Map<String, String> properties, Map<String, Map<String, String>> transports) {
-        this(name, properties, transports, true);
+        this(name, properties, transports, true, Optional.empty());
     }
 
     /** Copies the maps and checks the name. */
@@ -44,14 +48,14 @@ public record NodeSettings(
         Map<String, String> one = new LinkedHashMap<>(all.getOrDefault(transport, Map.of()));
         one.put(key, value);
         all.put(transport, one);
-        return new NodeSettings(name, properties, all, shutdownHook);
+        return new NodeSettings(name, properties, all, shutdownHook, data);
     }
 
     /** Returns a copy with one more property. */
     public NodeSettings property(String key, String value) {
         Map<String, String> more = new LinkedHashMap<>(properties);
         more.put(key, value);
-        return new NodeSettings(name, more, transports, shutdownHook);
+        return new NodeSettings(name, more, transports, shutdownHook, data);
     }
 
     /**
@@ -59,6 +63,11 @@ public record NodeSettings(
      * own hook or your framework uses a group during the shutdown.
      */
     public NodeSettings shutdownHook(boolean enabled) {
-        return new NodeSettings(name, properties, transports, enabled);
+        return new NodeSettings(name, properties, transports, enabled, data);
+    }
+
+    /** Returns a copy with a data directory. Nodes with different names can share one. */
+    public NodeSettings data(Path directory) {
+        return new NodeSettings(name, properties, transports, shutdownHook, Optional.of(directory));
     }
 }

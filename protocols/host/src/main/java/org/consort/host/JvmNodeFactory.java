@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import org.consort.GroupSettings;
 import org.consort.Node;
@@ -29,11 +30,12 @@ public final class JvmNodeFactory implements NodeFactory {
     public Node start(NodeSettings settings) {
         HostModules modules =
                 new HostModules(load(TransportFactory.class), load(ProtocolFactory.class), load(ModelFactory.class));
-        String configured = System.getProperty(DATA_PROPERTY);
-        Path directory = configured != null ? Path.of(configured) : temporaryDirectory();
+        Optional<Path> configured = settings.data()
+                .or(() -> Optional.ofNullable(System.getProperty(DATA_PROPERTY)).map(Path::of));
+        Path directory = configured.orElseGet(JvmNodeFactory::temporaryDirectory);
         Path data = directory.resolve(settings.name());
         ConsortNode node =
-                ConsortNode.open(settings, modules, new JvmEnvironment(settings.name(), data, configured != null));
+                ConsortNode.open(settings, modules, new JvmEnvironment(settings.name(), data, configured.isPresent()));
         if (settings.shutdownHook()) {
             node.closeAtExit();
         }
