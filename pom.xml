@@ -54,6 +54,7 @@
     <module>abstractions/objects</module>
     <module>itests/simulation</module>
     <module>itests/benchmarks</module>
+    <module>distribution/management/monitoring</module>
     <module>distribution/management/commands</module>
     <module>distribution/container/launcher</module>
     <module>distribution/container/shell</module>
@@ -307,6 +308,11 @@
         <groupId>org.osgi</groupId>
         <artifactId>org.osgi.service.metatype</artifactId>
         <version>1.4.1</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
+        <artifactId>consort-monitoring</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.consort</groupId>

@@ -556,6 +556,51 @@ paths:
                         - $ref: "#/components/schemas/Row"
                         - { type: object, maxProperties: 0 }
         default: { $ref: "#/components/responses/Problem" }
+  /v1/groups/{group}/inventory/{list}:
+    parameters:
+      - $ref: "#/components/parameters/group"
+      - { name: list, in: path, required: true, schema: { enum: [elections, locks, maps, queues, voters, standby] } }
+    get:
+      operationId: getInventory
+      summary: Read a page of one of the console's lists
+      description: Elections, locks and standby services are linearizable, and fail while the group is blocked. The other lists are local.
+      parameters:
+        - { name: search, in: query, description: "Text that the names must contain, in any case", schema: { type: string } }
+        - { name: offset, in: query, description: "How many matches to skip", schema: { type: integer, minimum: 0, default: 0 } }
+        - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 1000, default: 100 } }
+      responses:
+        "200":
+          description: The items that the client may see, sorted by name
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [total, items]
+                additionalProperties: false
+                properties:
+                  total: { type: integer, description: "The number of matches on all pages" }
+                  items:
+                    type: array
+                    items:
+                      type: object
+                      required: [name]
+                      additionalProperties: false
+                      properties:
+                        name: { type: string, description: "In hexadecimal if it has control characters, or is not UTF-8" }
+                        leader: { type: string, description: "Elections: the member that leads" }
+                        candidates: { type: array, items: { type: string }, description: "Elections: the members that wait, the next one first" }
+                        table: { type: string, description: "Locks: the table of the key or range" }
+                        holders: { type: array, items: { type: string }, description: "Locks: the member of each granted request" }
+                        waiters: { type: array, items: { type: string }, description: "Locks: the member of each waiting request, the oldest first" }
+                        size: { type: integer, description: "Maps: the entries. Queues: the items that are not acknowledged" }
+                        bytes: { type: integer, description: "Maps: the size that counts towards the quota" }
+                        role: { type: string, description: "Voters: as in getVoters" }
+                        state: { type: string, description: "Voters: as in getVoters. Standby: starting, active, stopping or down" }
+                        disk: { type: string, description: "Voters: as in getVoters" }
+                        holder: { type: string, description: "Standby: the candidate that runs the service; empty if it is down" }
+                        ready: { type: array, items: { type: string }, description: "Standby: the candidates that can take over" }
+                        failed: { type: array, items: { type: string }, description: "Standby: the candidates that have failed" }
+        default: { $ref: "#/components/responses/Problem" }
   /v1/groups/{group}/locks:
     parameters:
       - $ref: "#/components/parameters/group"
@@ -1401,12 +1446,14 @@ components:
   schemas:
     Group:
       type: object
-      required: [name, state, why, self, incarnation, epoch, stack]
+      required: [name, state, why, healthy, failureTolerance, self, incarnation, epoch, stack]
       additionalProperties: false
       properties:
         name: { type: string }
         state: { $ref: "#/components/schemas/State" }
         why: { type: string, description: "The reason for the state, for people; may be empty" }
+        healthy: { type: boolean, description: "Whether this node is active, and has nothing to report" }
+        failureTolerance: { type: integer, description: "How many more machines may fail at once before the group blocks" }
         self: { type: string, description: "The name of this node" }
         incarnation: { $ref: "#/components/schemas/Hex" }
         epoch: { type: integer, description: "Increases with each stack change" }
@@ -1667,7 +1714,7 @@ components:
         group:
           type: object
           description: The group as in getGroup, with the names of its models, and its members as in listMembers with their statistics
-          required: [name, state, why, self, epoch, stack, models, members]
+          required: [name, state, why, healthy, failureTolerance, self, epoch, stack, models, members]
           properties:
             models: { type: array, items: { type: string } }
             members: { type: array, items: { $ref: "#/components/schemas/Fellow" } }

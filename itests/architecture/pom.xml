@@ -215,6 +215,12 @@
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>
+      <artifactId>consort-monitoring</artifactId>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
       <artifactId>consort-metrics</artifactId>
       <scope>test</scope>
     </dependency>

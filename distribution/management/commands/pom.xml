@@ -18,6 +18,10 @@
       <artifactId>consort-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-monitoring</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

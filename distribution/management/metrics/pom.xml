@@ -32,6 +32,10 @@
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>
+      <artifactId>consort-monitoring</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
       <artifactId>consort-commands</artifactId>
     </dependency>
     <dependency>

@@ -123,6 +123,11 @@
       </dependency>
       <dependency>
         <groupId>org.consort</groupId>
+        <artifactId>consort-monitoring</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
         <artifactId>consort-launcher</artifactId>
         <version>${project.version}</version>
       </dependency>

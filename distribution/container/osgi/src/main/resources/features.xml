@@ -44,6 +44,7 @@
       help = admin, viewer
       status = admin, viewer
     </config>
+    <bundle>mvn:org.consort/consort-monitoring/${project.version}</bundle>
     <bundle>mvn:org.consort/consort-commands/${project.version}</bundle>
     <bundle>mvn:org.consort/consort-shell/${project.version}</bundle>
   </feature>

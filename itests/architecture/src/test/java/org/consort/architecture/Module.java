@@ -32,6 +32,8 @@ record Module(String path, Path folder) {
     static final String TESTKIT = "itests/testkit";
     static final String COMMANDS = "distribution/management/commands";
 
+    private static final String MONITORING = "distribution/management/monitoring";
+
     /** Its doctor greets seeds as a member does, at the group's security level, and its offline tools read logs. */
     private static final String LAUNCHER = "distribution/container/launcher";
 
@@ -62,7 +64,7 @@ record Module(String path, Path folder) {
         if (equals(other) || other.path.equals(API) || takesAlong(other)) {
             return true;
         }
-        if (other.path.equals(COMMANDS) && path.startsWith("distribution/")) {
+        if ((other.path.equals(COMMANDS) || other.path.equals(MONITORING)) && path.startsWith("distribution/")) {
             return true;
         }
         if (path.equals(TESTKIT) || path.equals(LAUNCHER)) {

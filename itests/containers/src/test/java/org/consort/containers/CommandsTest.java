@@ -54,6 +54,13 @@ class CommandsTest {
         0 db delete t@ 007 -> REVISION
         0 lock take t@ k --lease 1d --wait 5s -> LOCK TOKEN
         0 lock list -> a true
+        0 inventory locks K --offset 1 --limit 1 -> WAITERS k t1 a - TOTAL 3
+        1 inventory locks --offset -1 -> must be at least 0
+        0 inventory elections -> LEADER CANDIDATES
+        0 inventory maps -> SIZE BYTES
+        0 inventory queues -> NAME SIZE
+        0 inventory standby -> HOLDER READY
+        0 inventory voters -> a voter leader
         0 lock renew % --lease 1m -> acked
         0 lock release % -> acked
         1 db drop t@ -> would be lost.* with --force

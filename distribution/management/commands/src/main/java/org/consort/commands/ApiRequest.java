@@ -102,7 +102,7 @@ public final class ApiRequest {
     }
 
     /** Refuses a client whose token has too few rights. On the loopback, clients without a token have nearly all: see {@link #requireToken}. */
-    private void requireRole(Role role) {
+    void requireRole(Role role) {
         if (caller.isAuthenticated() && !caller.hasRole(role)) {
             throw Refusals.missingRole(role);
         }

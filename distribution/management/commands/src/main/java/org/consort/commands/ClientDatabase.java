@@ -22,6 +22,7 @@ import org.consort.database.TableInfo;
 import org.consort.database.Transaction;
 import org.consort.database.TransactionStep;
 import org.consort.internal.Role;
+import org.consort.monitoring.Inventory;
 
 /**
  * The database as one client may use it. Each method checks every table and lock that its request names, and throws a {@link Problem} if the client
@@ -45,6 +46,14 @@ final class ClientDatabase {
     ClientDatabase(ApiRequest request) {
         this.request = request;
         this.database = request.model(Database.class);
+    }
+
+    /** The lists, without the items of secret tables. */
+    Inventory inventory() {
+        return new Inventory(
+                request.group(),
+                table -> request.caller().hasRole(Role.OPERATE)
+                        || whySecret(table).isEmpty());
     }
 
     Collection<TableInfo> tables() {

@@ -13,6 +13,7 @@ public final class CommandCatalogue {
                     ControlHandlers.commands(),
                     DatabaseHandlers.commands(),
                     LockHandlers.commands(),
+                    InventoryHandlers.commands(),
                     MemoryHandlers.commands(),
                     AgreementHandlers.commands(),
                     ServiceHandlers.commands(),

@@ -3,20 +3,17 @@ package org.consort.commands;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.Member;
 import org.consort.ProtocolStack;
 import org.consort.Receipt;
 import org.consort.View;
-import org.consort.VoterId;
+import org.consort.monitoring.Inventory;
 
 /** The state of groups as JSON. Numbers that serve as names (lines, incarnations) are strings of hexadecimal digits. */
 public final class GroupJson {
@@ -29,6 +26,9 @@ public final class GroupJson {
         facts.put("name", group.name());
         facts.put("state", group.state());
         facts.put("why", group.stateDetail());
+        Group.Status status = group.status();
+        facts.put("healthy", status.isHealthy());
+        facts.put("failureTolerance", status.failureTolerance());
         facts.put("self", group.self().name());
         facts.put("incarnation", Long.toHexString(group.self().incarnation()));
         facts.put("epoch", group.epoch());
@@ -75,36 +75,8 @@ public final class GroupJson {
                         .toList());
     }
 
-    /** The voters, followed by the other members. In memory, every member votes. */
     static Map<String, Object> voters(Group.Status status) {
-        List<VoterId> members = status.view().stream()
-                .flatMap(view -> view.members().stream())
-                .map(VoterId::of)
-                .toList();
-        List<Map<String, Object>> nodes = new ArrayList<>();
-        Stream.concat(status.voters().stream(), members.stream()).distinct().forEach(node -> {
-            Map<String, Object> facts = new LinkedHashMap<>();
-            facts.put("name", node.name());
-            facts.put("role", status.voters().isEmpty() || status.voters().contains(node) ? "voter" : "learner");
-            if (!status.voters().isEmpty()) {
-                facts.put("disk", Long.toHexString(node.disk()));
-            }
-            if (status.state() != Group.State.ACTIVE) {
-                facts.put("state", "unknown");
-            } else if (members.contains(node)) {
-                facts.put(
-                        "state",
-                        status.leader()
-                                        .filter(leader -> leader.name().equals(node.name()))
-                                        .isPresent()
-                                ? "leader"
-                                : "follower");
-            } else {
-                facts.put("state", "missing");
-            }
-            nodes.add(facts);
-        });
-        return Map.of("nodes", nodes, "failureTolerance", status.failureTolerance());
+        return Map.of("nodes", Inventory.voters(status), "failureTolerance", status.failureTolerance());
     }
 
     /** A stack, with its settings sorted. */

@@ -23,6 +23,7 @@ public final class Routes {
     /** Adds the routes that only the HTTP server has. */
     public Routes(List<Route> more) {
         all.addAll(GroupHandlers.routes());
+        all.addAll(InventoryHandlers.routes());
         all.addAll(ControlHandlers.routes());
         Stream.of(
                         MemoryHandlers.routes(),

@@ -30,6 +30,7 @@ import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
 import org.consort.internal.Role;
 import org.consort.junit.ConsortExtension;
+import org.consort.monitoring.Inventory;
 import org.consort.spi.Utf8;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -94,6 +95,7 @@ class AccessMatrixTest {
             writes    DELETE ~/tables/{table}/row?key=k
             writes    POST ~/transactions {"steps":[{"do":"get","table":"t","key":"k"},{"do":"delete","table":"{table}","key":"k"}]}
             writes    POST ~/transactions {"steps":[{"do":"get","table":"t","key":"k"}],"lock":{lock},"token":"{token}","unlock":true}
+            WRITE     GET ~/inventory/{list}
             WRITE     GET ~/locks
             writes    POST ~/locks {"scopes":[{"table":"t","key":"l"},{"table":"{table}","key":"m"}],"waitMillis":0}
             writes    PUT ~/locks/{lock}?token={token}
@@ -222,11 +224,21 @@ class AccessMatrixTest {
     }
 
     @Test
-    void the_list_of_locks_reveals_no_keys_of_secret_tables() throws InterruptedException {
+    void the_role_read_sees_no_data_in_the_inventory() throws InterruptedException {
+        for (String list : Inventory.LISTS) {
+            ApiResponse response =
+                    send(Client.READ, Rule.of("READ GET ~/inventory/" + list), "", new LockHandle(1, Receipt.NONE));
+            assertEquals(list.matches("voters|standby") ? 200 : Problem.FORBIDDEN, response.status(), list);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"locks", "inventory/locks"})
+    void the_list_of_locks_reveals_no_keys_of_secret_tables(String path) throws InterruptedException {
         LockHandle lock = database()
                 .lock(LockRequest.shared("with-etcd-users", Key.of("hidden")))
                 .join();
-        Rule list = Rule.of("WRITE GET ~/locks");
+        Rule list = Rule.of("WRITE GET ~/" + path);
 
         assertFalse(send(Client.WRITE, list, "", lock).toString().contains("hidden"));
         assertTrue(send(Client.OPERATE, list, "", lock).toString().contains("hidden"));

@@ -26,7 +26,7 @@ final class MetricsPage extends HttpServlet {
 
     @Override
     protected void doGet(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        Optional<MetricSnapshots> all = watchdog.ask(() -> MetricCatalogue.read(node));
+        Optional<MetricSnapshots> all = watchdog.ask(() -> PrometheusMetrics.read(node));
         if (all.isEmpty()) {
             response.sendError(
                     HttpServletResponse.SC_SERVICE_UNAVAILABLE, "the groups did not report their statistics in time");

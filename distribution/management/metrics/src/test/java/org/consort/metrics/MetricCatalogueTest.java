@@ -41,7 +41,7 @@ class MetricCatalogueTest {
     @Test
     void every_metric_has_a_value_from_the_start() throws Exception {
         PrometheusText read = single.scrape();
-        Set<String> silent = MetricCatalogue.names();
+        Set<String> silent = PrometheusMetrics.names();
         silent.removeAll(read.types().keySet());
         assertEquals(ELSEWHERE, silent);
         assertEquals(1, read.value("consort_group_primary", GROUP));

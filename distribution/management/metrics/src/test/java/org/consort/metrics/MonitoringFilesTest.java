@@ -33,7 +33,7 @@ class MonitoringFilesTest {
 
     /** {@link MetricCatalogueTest} checks that a scrape has these metrics. */
     private static Set<String> known() {
-        Set<String> known = MetricCatalogue.names();
+        Set<String> known = PrometheusMetrics.names();
         JvmMetrics.read()
                 .forEach(of -> known.add(of.getMetadata().getName() + (of instanceof CounterSnapshot ? "_total" : "")));
         return known;

@@ -52,7 +52,7 @@ final class SingleMemberGroup implements AutoCloseable {
     /** Returns what Prometheus would scrape. */
     PrometheusText scrape() throws IOException {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
-        ExpositionFormats.init().findWriter("text/plain").write(text, MetricCatalogue.read(watched));
+        ExpositionFormats.init().findWriter("text/plain").write(text, PrometheusMetrics.read(watched));
         return PrometheusText.read(text.toString(StandardCharsets.UTF_8));
     }
 

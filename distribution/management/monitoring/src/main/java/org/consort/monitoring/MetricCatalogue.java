@@ -1,31 +1,20 @@
-package org.consort.metrics;
+package org.consort.monitoring;
 
-import static org.consort.metrics.Metric.counter;
-import static org.consort.metrics.Metric.gauge;
-import static org.consort.metrics.Metric.histogram;
+import static org.consort.monitoring.Metric.counter;
+import static org.consort.monitoring.Metric.gauge;
+import static org.consort.monitoring.Metric.histogram;
 
-import io.prometheus.metrics.model.snapshots.CounterSnapshot;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.InfoSnapshot;
-import io.prometheus.metrics.model.snapshots.InfoSnapshot.InfoDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.Labels;
-import io.prometheus.metrics.model.snapshots.MetricSnapshot;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.LongSupplier;
-import java.util.stream.Stream;
-import org.consort.Group;
 
-/** All metrics of a node. */
-final class MetricCatalogue {
+/** The metrics of groups and transports. */
+public final class MetricCatalogue {
 
-    private static final List<Metric> OF_GROUPS = List.of(
+    /** Has the label {@code group}, and a series for each value of the label {@code state}. */
+    public static final Metric STATE =
+            gauge("consort_group_state", "state", "1 for this node's current state, 0 for the other states.");
+
+    /** These have the label {@code group}. */
+    public static final List<Metric> OF_GROUPS = List.of(
             gauge(
                     "consort_group_view_number",
                     "view.number",
@@ -139,7 +128,8 @@ final class MetricCatalogue {
                     "frames.forged",
                     "Frames and crash reports of protected groups that failed authentication."));
 
-    private static final List<Metric> OF_TRANSPORTS = List.of(
+    /** These have the label {@code transport}. */
+    public static final List<Metric> OF_TRANSPORTS = List.of(
             counter("consort_transport_received_frames", "frames.in", "Frames received."),
             counter("consort_transport_received_bytes", "bytes.in", "Bytes received."),
             counter("consort_transport_sent_frames", "frames.out", "Frames sent."),
@@ -168,69 +158,4 @@ final class MetricCatalogue {
             gauge("consort_transport_memory_bytes", "memory.direct.bytes", "Memory used by network buffers."));
 
     private MetricCatalogue() {}
-
-    /** The names of all metrics but those of the JVM, as Prometheus shows them. */
-    static Set<String> names() {
-        Set<String> names = new TreeSet<>(
-                Set.of("consort_group_stack_info", "consort_group_state", "consort_http_denied_requests_total"));
-        Stream.concat(OF_GROUPS.stream(), OF_TRANSPORTS.stream())
-                .forEach(metric -> names.add(metric.name() + (metric.kind() == Metric.Kind.COUNTER ? "_total" : "")));
-        return names;
-    }
-
-    static MetricSnapshots read(MonitoredNode node) {
-        List<StatisticsSample> groups =
-                node.groups().stream().map(StatisticsSample::by).toList();
-        List<StatisticsSample> transports = node.transports().entrySet().stream()
-                .map(each -> new StatisticsSample(each.getValue(), each.getKey().statistics()))
-                .toList();
-        List<MetricSnapshot> all = new ArrayList<>(JvmMetrics.read());
-        OF_GROUPS.forEach(metric -> all.add(metric.of(groups, "group")));
-        OF_TRANSPORTS.forEach(metric -> all.add(metric.of(transports, "transport")));
-        all.add(stacks(groups));
-        all.add(states(groups));
-        all.add(CounterSnapshot.builder()
-                .name("consort_http_denied_requests")
-                .help("HTTP requests denied because of an invalid token, an insufficient role, or a foreign origin.")
-                .dataPoint(CounterDataPointSnapshot.builder()
-                        .value(node.denials().stream()
-                                .mapToLong(LongSupplier::getAsLong)
-                                .sum())
-                        .build())
-                .build());
-        return new MetricSnapshots(all);
-    }
-
-    /**
-     * Labels that can change are on a separate metric, to be joined with the others, so that the series of a counter
-     * continues when the protocol changes.
-     */
-    private static MetricSnapshot stacks(List<StatisticsSample> groups) {
-        InfoSnapshot.Builder info =
-                InfoSnapshot.builder().name("consort_group_stack").help("The group's current stack.");
-        groups.forEach(group -> info.dataPoint(InfoDataPointSnapshot.builder()
-                .labels(Labels.of(
-                        "group", group.name(),
-                        "protocol", group.text("protocol"),
-                        "transport", group.text("transport"),
-                        "security", group.text("security")))
-                .build()));
-        return info.build();
-    }
-
-    private static MetricSnapshot states(List<StatisticsSample> groups) {
-        GaugeSnapshot.Builder gauge = GaugeSnapshot.builder()
-                .name("consort_group_state")
-                .help("1 for this node's current state, 0 for the other states.");
-        for (StatisticsSample group : groups) {
-            for (Group.State state : Group.State.values()) {
-                String name = state.name().toLowerCase(Locale.ROOT);
-                gauge.dataPoint(GaugeDataPointSnapshot.builder()
-                        .value(name.equals(group.text("state")) ? 1 : 0)
-                        .labels(Labels.of("group", group.name(), "state", name))
-                        .build());
-            }
-        }
-        return gauge.build();
-    }
 }

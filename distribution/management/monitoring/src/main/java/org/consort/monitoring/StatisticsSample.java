@@ -1,4 +1,4 @@
-package org.consort.metrics;
+package org.consort.monitoring;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -11,12 +11,13 @@ import org.consort.Group;
  * @param name of the group or transport
  * @param values of the statistics by name; most are numbers
  */
-record StatisticsSample(String name, Map<String, String> values) {
+public record StatisticsSample(String name, Map<String, String> values) {
 
     /** The histogram of a group that has never changed its stack, whose statistics lack it. A series should exist before its first event. */
     private static final String NO_PAUSES = "<1ms:0 <2ms:0 <5ms:0 <10ms:0 <20ms:0 <50ms:0 <100ms:0 <1000ms:0 more:0";
 
-    static StatisticsSample by(Group group) {
+    /** Takes a sample of a group, without waiting for its thread. */
+    public static StatisticsSample by(Group group) {
         Map<String, String> all = new HashMap<>(group.statistics());
         String protocol = group.stack().protocol();
         String own = protocol + ".";
@@ -44,7 +45,8 @@ record StatisticsSample(String name, Map<String, String> values) {
         return values.containsKey(key);
     }
 
-    String text(String key) {
+    /** A value, or an empty string if the sample lacks it. */
+    public String text(String key) {
         return values.getOrDefault(key, "");
     }
 

@@ -1,0 +1,135 @@
+package org.consort.metrics;
+
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.InfoSnapshot;
+import io.prometheus.metrics.model.snapshots.InfoSnapshot.InfoDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.consort.Group;
+import org.consort.monitoring.Metric;
+import org.consort.monitoring.MetricCatalogue;
+import org.consort.monitoring.StatisticsSample;
+
+/** All metrics of a node, in the types of Prometheus. */
+final class PrometheusMetrics {
+
+    private PrometheusMetrics() {}
+
+    /** The names of all metrics but those of the JVM, as Prometheus shows them. */
+    static Set<String> names() {
+        Set<String> names = new TreeSet<>(
+                Set.of("consort_group_stack_info", "consort_group_state", "consort_http_denied_requests_total"));
+        Stream.concat(MetricCatalogue.OF_GROUPS.stream(), MetricCatalogue.OF_TRANSPORTS.stream())
+                .forEach(metric -> names.add(metric.name() + (metric.kind() == Metric.Kind.COUNTER ? "_total" : "")));
+        return names;
+    }
+
+    static MetricSnapshots read(MonitoredNode node) {
+        List<StatisticsSample> groups =
+                node.groups().stream().map(StatisticsSample::by).toList();
+        List<StatisticsSample> transports = node.transports().entrySet().stream()
+                .map(each -> new StatisticsSample(each.getValue(), each.getKey().statistics()))
+                .toList();
+        List<MetricSnapshot> all = new ArrayList<>(JvmMetrics.read());
+        MetricCatalogue.OF_GROUPS.forEach(metric -> all.add(snapshot(metric, groups, "group")));
+        MetricCatalogue.OF_TRANSPORTS.forEach(metric -> all.add(snapshot(metric, transports, "transport")));
+        all.add(stacks(groups));
+        all.add(states(groups));
+        all.add(CounterSnapshot.builder()
+                .name("consort_http_denied_requests")
+                .help("HTTP requests denied because of an invalid token, an insufficient role, or a foreign origin.")
+                .dataPoint(CounterDataPointSnapshot.builder()
+                        .value(node.denials().stream()
+                                .mapToLong(LongSupplier::getAsLong)
+                                .sum())
+                        .build())
+                .build());
+        return new MetricSnapshots(all);
+    }
+
+    /** Returns a metric's value in each sample, with the sample's name as the label. Samples without this value are left out. */
+    private static MetricSnapshot snapshot(Metric metric, List<StatisticsSample> all, String label) {
+        List<StatisticsSample> known = all.stream().filter(metric::isIn).toList();
+        return switch (metric.kind()) {
+            case GAUGE -> {
+                GaugeSnapshot.Builder gauge =
+                        GaugeSnapshot.builder().name(metric.name()).help(metric.help());
+                known.forEach(sample -> gauge.dataPoint(GaugeDataPointSnapshot.builder()
+                        .value(metric.value(sample))
+                        .labels(Labels.of(label, sample.name()))
+                        .build()));
+                yield gauge.build();
+            }
+            case COUNTER -> {
+                CounterSnapshot.Builder counter =
+                        CounterSnapshot.builder().name(metric.name()).help(metric.help());
+                known.forEach(sample -> counter.dataPoint(CounterDataPointSnapshot.builder()
+                        .value(metric.value(sample))
+                        .labels(Labels.of(label, sample.name()))
+                        .build()));
+                yield counter.build();
+            }
+            case HISTOGRAM -> {
+                HistogramSnapshot.Builder histogram =
+                        HistogramSnapshot.builder().name(metric.name()).help(metric.help());
+                known.forEach(sample -> histogram.dataPoint(HistogramDataPointSnapshot.builder()
+                        .classicHistogramBuckets(buckets(metric.buckets(sample)))
+                        .sum(metric.value(sample))
+                        .labels(Labels.of(label, sample.name()))
+                        .build()));
+                yield histogram.build();
+            }
+        };
+    }
+
+    private static ClassicHistogramBuckets buckets(Map<Double, Long> counts) {
+        return ClassicHistogramBuckets.of(List.copyOf(counts.keySet()), List.copyOf(counts.values()));
+    }
+
+    /**
+     * Labels that can change are on a separate metric, to be joined with the others, so that the series of a counter
+     * continues when the protocol changes.
+     */
+    private static MetricSnapshot stacks(List<StatisticsSample> groups) {
+        InfoSnapshot.Builder info =
+                InfoSnapshot.builder().name("consort_group_stack").help("The group's current stack.");
+        groups.forEach(group -> info.dataPoint(InfoDataPointSnapshot.builder()
+                .labels(Labels.of(
+                        "group", group.name(),
+                        "protocol", group.text("protocol"),
+                        "transport", group.text("transport"),
+                        "security", group.text("security")))
+                .build()));
+        return info.build();
+    }
+
+    private static MetricSnapshot states(List<StatisticsSample> groups) {
+        GaugeSnapshot.Builder gauge =
+                GaugeSnapshot.builder().name(MetricCatalogue.STATE.name()).help(MetricCatalogue.STATE.help());
+        for (StatisticsSample group : groups) {
+            for (Group.State state : Group.State.values()) {
+                String name = state.name().toLowerCase(Locale.ROOT);
+                gauge.dataPoint(GaugeDataPointSnapshot.builder()
+                        .value(name.equals(group.text("state")) ? 1 : 0)
+                        .labels(Labels.of("group", group.name(), "state", name))
+                        .build());
+            }
+        }
+        return gauge.build();
+    }
+}

@@ -1,0 +1,305 @@
+package org.consort.monitoring;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.consort.Group;
+import org.consort.NotExecutedException;
+import org.consort.Outcome;
+import org.consort.VoterId;
+import org.consort.database.Database;
+import org.consort.database.DatabaseSnapshot;
+import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.LockInfo;
+import org.consort.database.LockRequest;
+import org.consort.database.Row;
+import org.consort.database.TableInfo;
+import org.consort.spi.Blocking;
+
+/**
+ * Lists what applications keep in a group, as values for JSON. {@code docs/openapi.yaml} describes the items. Thread-safe.
+ *
+ * <p>Elections, locks and standby services are read linearizably, so a node that is cut off never names a former leader. All else is this node's local state.
+ */
+public final class Inventory {
+
+    /** The names of the lists. */
+    public static final List<String> LISTS = List.of("elections", "locks", "maps", "queues", "voters", "standby");
+
+    private static final String LEADERS = "objects.leaders";
+    private static final String QUEUES = "objects.queues";
+    private static final String STANDBY = "objects.standby";
+    private static final String MAP_PREFIX = "map.";
+
+    private final Group group;
+    private final Predicate<String> isReadable;
+
+    /**
+     * A part of a list, which is sorted by name.
+     *
+     * @param search text that the names must contain, in any case
+     * @param offset how many matches to skip
+     * @param limit the maximum number of items
+     */
+    public record Page(String search, long offset, int limit) {
+
+        /** Throws {@link IllegalArgumentException} if the offset is negative, or the limit is not positive. */
+        public Page {
+            if (offset < 0 || limit < 1) {
+                throw new IllegalArgumentException("the offset must be at least 0, and the limit at least 1");
+            }
+        }
+    }
+
+    /** Details can be expensive, so only the items of the page compute them. */
+    private record Item(String name, Supplier<Map<String, Object>> details) {}
+
+    private record LockedKeys(String table, KeyRange range) {
+        String name() {
+            return range.equals(KeyRange.only(range.from())) ? range.from().toString() : range.toString();
+        }
+    }
+
+    /** Creates the lists for a client that may read these tables. Items from other tables are neither listed nor counted. */
+    public Inventory(Group group, Predicate<String> isReadable) {
+        this.group = group;
+        this.isReadable = isReadable;
+    }
+
+    /**
+     * Returns the {@code items} of a page, and the {@code total} number of matches. May block for the group's {@code read.timeout.ms}.
+     *
+     * @throws IllegalArgumentException if there is no such list, or it needs a database and the group has none
+     * @throws NotExecutedException if this node can't know the list at present
+     */
+    public Map<String, Object> read(String list, Page page) {
+        String search = page.search().toLowerCase(Locale.ROOT);
+        List<Item> matches = items(list)
+                .filter(item -> item.name().toLowerCase(Locale.ROOT).contains(search))
+                .sorted(Comparator.comparing(Item::name))
+                .toList();
+        return Map.of(
+                "total",
+                matches.size(),
+                "items",
+                matches.stream()
+                        .skip(page.offset())
+                        .limit(page.limit())
+                        .map(Inventory::facts)
+                        .toList());
+    }
+
+    private static Map<String, Object> facts(Item item) {
+        Map<String, Object> facts = new LinkedHashMap<>(Map.of("name", item.name()));
+        facts.putAll(new TreeMap<>(item.details().get()));
+        return facts;
+    }
+
+    private Stream<Item> items(String list) {
+        return switch (list) {
+            case "elections" -> elections();
+            case "locks" -> locks();
+            case "maps" -> maps();
+            case "queues" -> queues();
+            case "voters" ->
+                voters(group.status()).stream().map(node -> new Item(String.valueOf(node.get("name")), () -> node));
+            case "standby" -> standbyServices();
+            default -> throw new IllegalArgumentException("there is no list '" + list + "': use one of " + LISTS);
+        };
+    }
+
+    private Stream<Item> elections() {
+        return requests(LEADERS::equals)
+                .map(each -> new Item(
+                        each.getKey().name(),
+                        () -> Map.of(
+                                "leader", String.join(" ", members(each.getValue(), true)),
+                                "candidates", members(each.getValue(), false))));
+    }
+
+    private Stream<Item> locks() {
+        return requests(table -> !table.equals(LEADERS))
+                .map(each -> new Item(
+                        each.getKey().name(),
+                        () -> Map.of(
+                                "table", each.getKey().table(),
+                                "holders", members(each.getValue(), true),
+                                "waiters", members(each.getValue(), false))));
+    }
+
+    /** The requests for each key or range of these tables, the oldest first. */
+    private Stream<Map.Entry<LockedKeys, List<LockInfo>>> requests(Predicate<String> tables) {
+        Map<LockedKeys, List<LockInfo>> requests = new LinkedHashMap<>();
+        Map<String, Boolean> isListed = new HashMap<>();
+        for (LockInfo lock : linearizable(Database::locks)) {
+            for (LockRequest.Scope scope : lock.scopes()) {
+                if (isListed.computeIfAbsent(scope.table(), tables.and(isReadable)::test)) {
+                    requests.computeIfAbsent(new LockedKeys(scope.table(), scope.range()), keys -> new ArrayList<>())
+                            .add(lock);
+                }
+            }
+        }
+        return requests.entrySet().stream();
+    }
+
+    private static List<String> members(List<LockInfo> requests, boolean isHeld) {
+        return requests.stream()
+                .filter(lock -> lock.token().isPresent() == isHeld)
+                .map(lock -> lock.member().name())
+                .toList();
+    }
+
+    private Stream<Item> maps() {
+        return database().tables().values().stream()
+                .filter(table -> table.name().startsWith(MAP_PREFIX) && isReadable.test(table.name()))
+                .map(table -> new Item(
+                        table.name().substring(MAP_PREFIX.length()),
+                        () -> Map.of("size", table.rows(), "bytes", table.bytes())));
+    }
+
+    /** The keys of a queue begin with its name and NUL. This reads only the first row of each queue. */
+    private Stream<Item> queues() {
+        List<Item> queues = new ArrayList<>();
+        try (DatabaseSnapshot snapshot = database().snapshot()) {
+            Optional<Key> from = hasTable(snapshot, QUEUES) ? Optional.of(Key.FIRST) : Optional.empty();
+            while (from.isPresent()) {
+                List<Row> first = snapshot.scan(QUEUES, KeyRange.from(from.get()), 1);
+                if (first.isEmpty()) {
+                    break;
+                }
+                Key name = beforeNul(first.get(0).key());
+                KeyRange rows = KeyRange.prefix(name.next());
+                queues.add(new Item(name.toString(), () -> Map.of("size", queueSize(rows))));
+                from = rows.to();
+            }
+        }
+        return queues.stream();
+    }
+
+    private static Key beforeNul(Key key) {
+        byte[] bytes = key.bytes();
+        int length = 0;
+        while (length < bytes.length && bytes[length] != 0) {
+            length++;
+        }
+        return Key.of(Arrays.copyOf(bytes, length));
+    }
+
+    private long queueSize(KeyRange rows) {
+        try (DatabaseSnapshot snapshot = database().snapshot()) {
+            return snapshot.count(QUEUES, rows);
+        }
+    }
+
+    private Stream<Item> standbyServices() {
+        try (DatabaseSnapshot snapshot = linearizable(Database::linearizableSnapshot)) {
+            List<Item> services = new ArrayList<>();
+            if (hasTable(snapshot, STANDBY)) {
+                standbyRows(snapshot, "holder/").forEach((name, row) -> {
+                    Map<String, String> candidates = standbyRows(snapshot, "candidate/" + name + "/");
+                    services.add(new Item(name, () -> standbyService(field(row, "holder"), candidates)));
+                });
+            }
+            return services.stream();
+        }
+    }
+
+    private static Map<String, String> standbyRows(DatabaseSnapshot snapshot, String prefix) {
+        Map<String, String> rows = new TreeMap<>();
+        snapshot.scan(STANDBY, KeyRange.prefix(prefix), Integer.MAX_VALUE)
+                .forEach(row -> rows.put(row.key().toString().substring(prefix.length()), row.text()));
+        return rows;
+    }
+
+    private static Map<String, Object> standbyService(String holder, Map<String, String> candidates) {
+        String state = field(candidates.getOrDefault(holder, ""), "state");
+        boolean isHeld = state.matches("starting|active|stopping");
+        Map<String, List<String>> byState = candidates.keySet().stream()
+                .collect(Collectors.groupingBy(name -> field(candidates.getOrDefault(name, ""), "state")));
+        return Map.of(
+                "state",
+                isHeld ? state : "down",
+                "holder",
+                isHeld ? holder : "",
+                "ready",
+                byState.getOrDefault("ready", List.of()),
+                "failed",
+                byState.getOrDefault("failed", List.of()));
+    }
+
+    /** A field of a flat JSON object, or an empty string. Names and states have no escapes, so applications need no parser for this. */
+    private static String field(String json, String name) {
+        Matcher value = Pattern.compile("\"" + name + "\": ?\"([^\"]*)\"").matcher(json);
+        return value.find() ? value.group(1) : "";
+    }
+
+    private boolean hasTable(DatabaseSnapshot snapshot, String name) {
+        TableInfo table = database().tables().get(name);
+        return table != null && table.revision() <= snapshot.revision() && isReadable.test(name);
+    }
+
+    private <T> T linearizable(Function<Database, CompletableFuture<T>> read) {
+        if (group.state() == Group.State.BLOCKED) {
+            throw new NotExecutedException(
+                    Outcome.Reason.BLOCKED, "this node can't know the leaders and holders while its group is blocked");
+        }
+        return Blocking.join(Outcome.of(read.apply(database()))).orThrow();
+    }
+
+    /** Outside the group, the tables would seem to be empty. */
+    private Database database() {
+        Group.State state = group.state();
+        if (state == Group.State.JOINING || state == Group.State.LEFT) {
+            throw new NotExecutedException(Outcome.Reason.NOT_A_MEMBER, "this node is not in the group: ask a member");
+        }
+        return group.get(Database.class);
+    }
+
+    /** The voters, followed by the other members. In memory, every member votes. */
+    public static List<Map<String, Object>> voters(Group.Status status) {
+        List<VoterId> members = status.view().stream()
+                .flatMap(view -> view.members().stream())
+                .map(VoterId::of)
+                .toList();
+        List<Map<String, Object>> nodes = new ArrayList<>();
+        Stream.concat(status.voters().stream(), members.stream()).distinct().forEach(node -> {
+            Map<String, Object> facts = new LinkedHashMap<>();
+            facts.put("name", node.name());
+            facts.put("role", status.voters().isEmpty() || status.voters().contains(node) ? "voter" : "learner");
+            if (!status.voters().isEmpty()) {
+                facts.put("disk", Long.toHexString(node.disk()));
+            }
+            if (status.state() != Group.State.ACTIVE) {
+                facts.put("state", "unknown");
+            } else if (members.contains(node)) {
+                facts.put(
+                        "state",
+                        status.leader()
+                                        .filter(leader -> leader.name().equals(node.name()))
+                                        .isPresent()
+                                ? "leader"
+                                : "follower");
+            } else {
+                facts.put("state", "missing");
+            }
+            nodes.add(facts);
+        });
+        return nodes;
+    }
+}

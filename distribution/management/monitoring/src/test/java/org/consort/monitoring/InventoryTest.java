@@ -1,0 +1,111 @@
+package org.consort.monitoring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Group;
+import org.consort.NotExecutedException;
+import org.consort.database.Database;
+import org.consort.database.Key;
+import org.consort.junit.ConsortExtension;
+import org.consort.objects.DistributedLock;
+import org.consort.objects.DistributedMap;
+import org.consort.objects.DistributedReadWriteLock;
+import org.consort.objects.LeaderElection;
+import org.consort.objects.WorkQueue;
+import org.consort.processes.Await;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Uses the real objects, because the lists depend on how those store their data. */
+class InventoryTest {
+
+    @RegisterExtension
+    final ConsortExtension consort = ConsortExtension.withMembers(3);
+
+    private Map<String, Object> read(String list, String search, int offset, int limit) {
+        return new Inventory(consort.group("a"), table -> !table.equals("map.secret"))
+                .read(list, new Inventory.Page(search, offset, limit));
+    }
+
+    private String items(String list) {
+        return read(list, "", 0, 100).get("items").toString();
+    }
+
+    private void await(String list, String items) throws Exception {
+        Await.until(items, () -> items(list).equals(items), () -> items(list));
+    }
+
+    @Test
+    void lists_leaders_holders_and_those_who_wait() throws Exception {
+        LeaderElection.of(consort.group("b"), "billing").run(lease -> {});
+        await("elections", "[{name=billing, candidates=[], leader=b}]");
+        LeaderElection.of(consort.group("c"), "billing").run(lease -> {});
+        await("elections", "[{name=billing, candidates=[c], leader=b}]");
+
+        DistributedReadWriteLock.of(consort.group("b"), "invoice").readLock().lock();
+        DistributedReadWriteLock.of(consort.group("a"), "invoice").readLock().lock();
+        var unused = CompletableFuture.runAsync(DistributedLock.of(consort.group("c"), "invoice")::lock);
+        await("locks", "[{name=invoice, holders=[b, a], table=objects.locks, waiters=[c]}]");
+
+        consort.kill("b");
+        await("elections", "[{name=billing, candidates=[], leader=c}]");
+    }
+
+    @Test
+    void searches_and_pages_queues_whose_names_begin_alike() {
+        assertEquals("[]", items("queues"));
+        for (String name : List.of("mail2", "mail", "other", "mail", "Mail-ü")) {
+            WorkQueue.of(consort.group("a"), name, String.class).add("item");
+        }
+        assertEquals(
+                "[{name=Mail-ü, size=1}, {name=mail, size=2}, {name=mail2, size=1}, {name=other, size=1}]",
+                items("queues"));
+        assertEquals(
+                Map.of("total", 3, "items", List.of(Map.of("name", "mail", "size", 2L))), read("queues", "MAIL", 1, 1));
+    }
+
+    @Test
+    void a_standby_service_is_down_unless_its_holder_runs_it() {
+        assertEquals("[]", items("standby"));
+        Database database = consort.group("b").get(Database.class);
+        database.create("objects.standby").join();
+        Map.of(
+                        "holder/db",
+                        "{'holder':'x'}",
+                        "candidate/db/x",
+                        "{'failure':'\\'state\\':\\'active\\'','state':'failed'}",
+                        "holder/db2",
+                        "{'holder':'y'}",
+                        "candidate/db2/x",
+                        "{'state':'ready'}",
+                        "candidate/db2/y",
+                        "{'state':'active'}")
+                .forEach((key, json) -> database.put(
+                                "objects.standby",
+                                Key.of(key),
+                                json.replace('\'', '"').getBytes(StandardCharsets.UTF_8))
+                        .join());
+
+        assertEquals(
+                "[{name=db, failed=[x], holder=, ready=[], state=down}, {name=db2, failed=[], holder=y, ready=[x], state=active}]",
+                items("standby"));
+    }
+
+    @Test
+    void a_blocked_node_lists_the_readable_maps_but_names_no_leader() {
+        for (String name : List.of("prices", "secret")) {
+            DistributedMap.of(consort.group("a"), name, String.class, String.class)
+                    .put("tea", "2");
+        }
+        consort.cut("a");
+        consort.awaitState("a", Group.State.BLOCKED);
+
+        assertEquals("[{name=prices, bytes=68, size=1}]", items("maps"));
+        assertThrows(NotExecutedException.class, () -> items("elections"));
+    }
+}
