@@ -68,6 +68,10 @@
     <module>distribution/management/webconsole</module>
     <module>distribution/demo</module>
     <module>distribution/maven/embedded</module>
+    <module>distribution/integrations/spring-integration</module>
+    <module>distribution/integrations/shedlock</module>
+    <module>distribution/integrations/micrometer</module>
+    <module>distribution/integrations/spring-boot</module>
     <module>distribution/container/osgi</module>
     <module>distribution/maven/bom</module>
     <module>distribution</module>
@@ -97,6 +101,11 @@
     <netty.version>4.2.18.Final</netty.version>
     <!-- The version that Spring Boot 3.5 selects. The full tier tests the TCP transport on it too. -->
     <netty41.version>4.1.135.Final</netty41.version>
+    <!-- The adapters are compiled against the oldest versions that they support. '.ci/outside spring' tests the newest too. -->
+    <micrometer.version>1.15.12</micrometer.version>
+    <shedlock.version>7.10.1</shedlock.version>
+    <spring-boot.version>3.5.16</spring-boot.version>
+    <spring-integration.version>6.5.10</spring-integration.version>
     <slf4j.version>2.0.20</slf4j.version>
     <argLine/>
     <jvm.flags/>
@@ -312,6 +321,26 @@
       <dependency>
         <groupId>org.consort</groupId>
         <artifactId>consort-monitoring</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
+        <artifactId>consort-spring-integration</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
+        <artifactId>consort-shedlock</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
+        <artifactId>consort-micrometer</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
+        <artifactId>consort-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

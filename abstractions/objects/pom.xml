@@ -56,13 +56,7 @@
       <artifactId>slf4j-simple</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Test suites of other projects. Those of Vert.x and Guava are written for JUnit 4. -->
-    <dependency>
-      <groupId>net.javacrumbs.shedlock</groupId>
-      <artifactId>shedlock-test-support</artifactId>
-      <version>6.6.1</version>
-      <scope>test</scope>
-    </dependency>
+    <!-- Test suites of other projects. They are written for JUnit 4. -->
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>

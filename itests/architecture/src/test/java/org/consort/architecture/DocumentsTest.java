@@ -114,6 +114,7 @@ class DocumentsTest {
                 "README.md",
                 "docs/guide/extending.md",
                 "docs/guide/objects.md",
+                "docs/guide/spring.md",
                 "docs/guide/testing-applications.md",
                 "docs/guide/messages.md",
                 "docs/guide/from-jgroups.md",

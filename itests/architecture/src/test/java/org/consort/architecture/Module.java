@@ -34,6 +34,8 @@ record Module(String path, Path folder) {
 
     private static final String MONITORING = "distribution/management/monitoring";
 
+    private static final String INTEGRATIONS = "distribution/integrations/";
+
     /** Its doctor greets seeds as a member does, at the group's security level, and its offline tools read logs. */
     private static final String LAUNCHER = "distribution/container/launcher";
 
@@ -63,6 +65,9 @@ record Module(String path, Path folder) {
     boolean maySee(Module other) {
         if (equals(other) || other.path.equals(API) || takesAlong(other)) {
             return true;
+        }
+        if (path.startsWith(INTEGRATIONS)) {
+            return other.path.equals(OBJECTS) || other.path.equals(MONITORING) || other.path.startsWith(INTEGRATIONS);
         }
         if ((other.path.equals(COMMANDS) || other.path.equals(MONITORING)) && path.startsWith("distribution/")) {
             return true;

@@ -1,0 +1,9 @@
+/** Stores ShedLock's locks in a group. */
+@Export
+@Version("0.1.0")
+@NullMarked
+package org.consort.shedlock;
+
+import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

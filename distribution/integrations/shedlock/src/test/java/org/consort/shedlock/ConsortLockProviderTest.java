@@ -1,0 +1,115 @@
+package org.consort.shedlock;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.reflect.Proxy;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import net.javacrumbs.shedlock.core.ClockProvider;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import org.consort.Group;
+import org.consort.Outcome;
+import org.consort.OutcomeUnknownException;
+import org.consort.database.CommitResult;
+import org.consort.database.Database;
+import org.consort.database.Transaction;
+import org.consort.junit.ConsortExtension;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class ConsortLockProviderTest {
+
+    @RegisterExtension
+    final ConsortExtension consort = ConsortExtension.withMembers(1);
+
+    private Group group;
+    private Database database;
+
+    @BeforeEach
+    void createMap() {
+        group = consort.group("a");
+        database = group.get(Database.class);
+        database.create("map.shedlock").join();
+    }
+
+    @AfterEach
+    void resetClock() {
+        advanceClock(0);
+    }
+
+    private static void advanceClock(int minutes) {
+        ClockProvider.setClock(Clock.offset(Clock.systemUTC(), Duration.ofMinutes(minutes)));
+    }
+
+    private static Optional<SimpleLock> lock(Group group) {
+        return new ConsortLockProvider(group)
+                .lock(new LockConfiguration(ClockProvider.now(), "job", Duration.ofMinutes(10), Duration.ofMinutes(1)));
+    }
+
+    /** The real group, with a fault around each transaction. A fault of the network can't be timed so exactly. */
+    private Group faulty(Function<Transaction, CompletableFuture<CommitResult>> submit) {
+        Database decorated = decorate(Database.class, database, "submit", steps -> submit.apply((Transaction) steps));
+        return decorate(Group.class, group, "get", type -> decorated);
+    }
+
+    private static <T> T decorate(Class<T> type, T target, String name, UnaryOperator<Object> instead) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (self, method, arguments) -> method.getName().equals("equals")
+                        ? false
+                        : method.getName().equals(name)
+                                ? instead.apply(arguments[0])
+                                : method.invoke(target, arguments)));
+    }
+
+    @Test
+    void after_a_lost_answer_only_the_caller_that_was_granted_the_lock_gets_it() {
+        Group deaf = faulty(steps -> {
+            var unused = Outcome.of(database.submit(steps)).join();
+            return CompletableFuture.failedFuture(new OutcomeUnknownException("lost"));
+        });
+
+        assertTrue(lock(deaf).isPresent());
+        assertThrows(OutcomeUnknownException.class, () -> lock(deaf));
+    }
+
+    @Test
+    void a_delayed_call_does_not_repeat_a_job_that_has_run_meanwhile() {
+        lock(group).orElseThrow().unlock();
+
+        assertEquals(Optional.empty(), lock(delayedBy(2)));
+        assertTrue(lock(group).isPresent());
+    }
+
+    @Test
+    void a_grant_that_arrives_after_its_end_is_not_used() {
+        assertEquals(Optional.empty(), lock(delayedBy(11)));
+    }
+
+    private Group delayedBy(int minutes) {
+        return faulty(steps -> {
+            advanceClock(minutes);
+            return database.submit(steps);
+        });
+    }
+
+    @Test
+    void a_former_holder_does_not_release_the_lock_of_the_next() {
+        SimpleLock former = lock(group).orElseThrow();
+        advanceClock(11);
+        assertTrue(lock(group).isPresent());
+
+        former.unlock();
+        assertEquals(Optional.empty(), lock(group));
+    }
+}

@@ -1,0 +1,184 @@
+package org.consort.spring.boot;
+
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.aopalliance.intercept.MethodInvocation;
+import org.consort.Group;
+import org.consort.Registration;
+import org.consort.objects.LeaderElection;
+import org.consort.objects.Lease;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.ReflectionUtils;
+
+/** The application's candidates, one for each election that an annotation names. They start after the web server, and withdraw before it stops. */
+final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Candidates.class);
+
+    private final ConfigurableApplicationContext context;
+    private final Map<String, Candidate> candidates = new ConcurrentHashMap<>();
+    private volatile boolean isRunning;
+
+    Candidates(ConfigurableApplicationContext context) {
+        this.context = context;
+    }
+
+    /** Skips Spring's own beans, which would only slow down the start. */
+    static <A extends Annotation> Map<Method, A> annotatedMethods(Class<?> type, Class<A> annotation) {
+        MethodIntrospector.MetadataLookup<A> lookup =
+                method -> AnnotatedElementUtils.findMergedAnnotation(method, annotation);
+        return type.getName().startsWith("org.springframework.")
+                ? Map.of()
+                : MethodIntrospector.selectMethods(type, lookup);
+    }
+
+    /** Looks at the types of the beans, so that lazy ones take part too. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        for (String bean : context.getBeanNamesForType(Object.class)) {
+            Class<?> type = AutoProxyUtils.determineTargetClass(context.getBeanFactory(), bean);
+            if (type != null && !ScopedProxyUtils.isScopedTarget(bean)) {
+                annotatedMethods(type, IfLeader.class).values().forEach(election -> candidate(election.value()));
+                annotatedMethods(type, Leader.class)
+                        .forEach((method, election) ->
+                                candidate(election.value()).setTask(context.getBean(bean), method));
+            }
+        }
+    }
+
+    private Candidate candidate(String election) {
+        return candidates.computeIfAbsent(election, Candidate::new);
+    }
+
+    /** Proceeds with a call if this instance leads. */
+    void callIfLeader(String election, MethodInvocation invocation) throws Throwable {
+        Candidate candidate = candidates.get(election);
+        if (candidate == null && isRunning) {
+            throw new IllegalStateException("the election '" + election + "' of " + invocation.getMethod()
+                    + " was not known at the start: declare the bean with its class, or don't make it lazy");
+        }
+        Term term = candidate == null ? null : candidate.term;
+        if (term != null) {
+            term.call(invocation);
+        }
+    }
+
+    @Override
+    public void start() {
+        isRunning = true;
+        candidates.values().forEach(Candidate::start);
+    }
+
+    @Override
+    public void stop() {
+        withdraw().join();
+    }
+
+    /** Does not block, so that Spring's timeout applies to a method that does not end. */
+    @Override
+    public void stop(Runnable stopped) {
+        var unused = withdraw().thenRun(stopped);
+    }
+
+    private CompletableFuture<Void> withdraw() {
+        isRunning = false;
+        SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("consort-withdrawal-");
+        threads.setDaemon(true);
+        return CompletableFuture.allOf(candidates.values().stream()
+                .map(candidate -> CompletableFuture.runAsync(candidate.registration::close, threads))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    @Override
+    public boolean isRunning() {
+        return isRunning;
+    }
+
+    private final class Candidate {
+
+        private final String name;
+        private final LeaderElection election;
+        private LeaderElection.@Nullable Task task;
+        private volatile @Nullable Term term;
+        private volatile Registration registration = () -> {};
+
+        Candidate(String name) {
+            this.name = name;
+            this.election = LeaderElection.of(context.getBean(Group.class), name);
+        }
+
+        void setTask(Object bean, Method method) {
+            boolean takesLease = List.of(method.getParameterTypes()).equals(List.of(Lease.class));
+            if (method.getReturnType() != void.class || method.getParameterCount() > 0 && !takesLease) {
+                throw new IllegalStateException(
+                        "@Leader " + method + " must return void, and have no parameter or a Lease");
+            } else if (AnnotatedElementUtils.hasAnnotation(method, Async.class)
+                    || !AnnotatedElementUtils.findMergedRepeatableAnnotations(method, Scheduled.class)
+                            .isEmpty()) {
+                throw new IllegalStateException("@Leader " + method
+                        + " would run without leadership: use @IfLeader with @Scheduled and @Async");
+            } else if (task != null) {
+                throw new IllegalStateException(
+                        "@Leader " + method + " is the second one of election '" + name + "': give it another name");
+            }
+            Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
+            ReflectionUtils.makeAccessible(invocable);
+            task = lease ->
+                    ReflectionUtils.invokeMethod(invocable, bean, takesLease ? new Object[] {lease} : new Object[0]);
+        }
+
+        void start() {
+            CompletableFuture<Void> withdrawn = new CompletableFuture<>();
+            Registration running = election.run(lease -> lead(lease, withdrawn));
+            registration = () -> {
+                withdrawn.complete(null);
+                running.close();
+            };
+        }
+
+        /** Leadership is not released before this returns. */
+        private void lead(Lease lease, CompletableFuture<Void> withdrawn) throws Exception {
+            Term current = new Term(lease);
+            // The application may swallow the interrupt that ends the term.
+            CompletableFuture<Void> lost = new CompletableFuture<>();
+            lease.onLost(why -> {
+                current.interruptCalls();
+                lost.complete(null);
+            });
+            try {
+                announce(true, lease);
+                term = current;
+                if (task != null && lease.isValid() && !withdrawn.isDone()) {
+                    task.run(lease);
+                }
+                CompletableFuture.anyOf(withdrawn, lost).get();
+            } finally {
+                current.close();
+                Thread.interrupted();
+                announce(false, lease);
+            }
+        }
+
+        private void announce(boolean isLeader, Lease lease) {
+            LOG.info("This instance {} the election '{}'", isLeader ? "leads" : "no longer leads", name);
+            context.publishEvent(new LeadershipEvent(name, isLeader, lease));
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package org.consort.spring.boot;
+
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.List;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.consort.Group;
+import org.consort.Node;
+import org.consort.micrometer.ConsortMetrics;
+import org.consort.shedlock.ConsortLockProvider;
+import org.consort.spring.integration.ConsortLockRegistry;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/** Provides a {@link Node}, its {@link Group}, and an adapter for each framework on the class path, unless the application has its own. */
+@AutoConfiguration
+public class ConsortAutoConfiguration {
+
+    @Bean
+    ConsortProperties consortProperties(Environment environment) {
+        return new ConsortProperties(environment);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    Node consortNode(ConsortProperties properties) {
+        return properties.startNode();
+    }
+
+    /** Never lazy, because the other members count on this one. */
+    @Bean
+    @Lazy(false)
+    @ConditionalOnMissingBean
+    Group consortGroup(ConsortProperties properties, Node node) {
+        return properties.join(node);
+    }
+
+    /** An injected list would lack the groups that are not default candidates. */
+    @Bean
+    Groups consortGroups(ListableBeanFactory beans) {
+        return new Groups(List.copyOf(beans.getBeansOfType(Group.class).values()));
+    }
+
+    @Bean
+    Candidates consortCandidates(ConfigurableApplicationContext context) {
+        return new Candidates(context);
+    }
+
+    @Bean
+    static IfLeaderPostProcessor consortIfLeaderPostProcessor(ObjectProvider<Candidates> candidates) {
+        return new IfLeaderPostProcessor(candidates);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(LockRegistry.class)
+    static class SpringIntegration {
+        @Bean
+        @ConditionalOnMissingBean(LockRegistry.class)
+        ConsortLockRegistry consortLockRegistry(Group group) {
+            return new ConsortLockRegistry(group);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(LockProvider.class)
+    static class ShedLock {
+        @Bean
+        @ConditionalOnMissingBean(LockProvider.class)
+        ConsortLockProvider consortLockProvider(Group group) {
+            return new ConsortLockProvider(group);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterBinder.class)
+    static class Micrometer {
+        @Bean
+        MeterBinder consortMetrics(Groups groups) {
+            return registry -> groups.all().forEach(group -> new ConsortMetrics(group).bindTo(registry));
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(WebEndpoint.class)
+    static class Actuator {
+        @Bean
+        ConsortEndpoint consortEndpoint(Groups groups) {
+            return new ConsortEndpoint(groups);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(org.springframework.boot.actuate.health.HealthIndicator.class)
+    @ConditionalOnBooleanProperty(name = "management.health.consort.enabled", matchIfMissing = true)
+    static class Boot3Health {
+        @Bean
+        @ConditionalOnMissingBean(name = "consortHealthIndicator")
+        org.springframework.boot.actuate.health.HealthIndicator consortHealthIndicator(Groups groups) {
+            return () -> org.springframework.boot.actuate.health.Health.status(groups.status())
+                    .withDetails(groups.details())
+                    .build();
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(HealthIndicator.class)
+    @ConditionalOnBooleanProperty(name = "management.health.consort.enabled", matchIfMissing = true)
+    static class Boot4Health {
+        @Bean
+        @ConditionalOnMissingBean(name = "consortHealthIndicator")
+        HealthIndicator consortHealthIndicator(Groups groups) {
+            return () ->
+                    Health.status(groups.status()).withDetails(groups.details()).build();
+        }
+    }
+}

@@ -1,0 +1,198 @@
+package org.consort.spring.boot;
+
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.consort.Group;
+import org.consort.GroupSettings;
+import org.consort.MemberId;
+import org.consort.Node;
+import org.consort.NodeSettings;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
+import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
+
+/** Translates the properties {@code consort.*} into Consort's own settings, which Consort checks. */
+final class ConsortProperties {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ConsortProperties.class);
+
+    private final Values values;
+    private final Map<String, String> group = new TreeMap<>();
+    private final boolean isLocal;
+
+    record Values(
+            @Nullable Boolean local,
+            @DefaultValue("") String data,
+            @DefaultValue NodeValues node,
+            @DefaultValue Map<String, String> group,
+            @DefaultValue Map<String, Map<String, String>> transports) {}
+
+    record NodeValues(
+            @DefaultValue("") String name, @DefaultValue Map<String, String> properties) {}
+
+    ConsortProperties(Environment environment) {
+        Binder binder = Binder.get(environment);
+        values = binder.bindOrCreate(
+                "consort",
+                Bindable.of(Values.class),
+                new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter()));
+        isLocal = Objects.requireNonNullElse(
+                values.local(), values.equals(new Values(null, "", new NodeValues("", Map.of()), Map.of(), Map.of())));
+        group.putAll(values.group());
+        // A list arrives as seeds.0 and seeds.1, mixed from all sources. Bound as a list, it comes from only one.
+        for (String key : values.group().keySet()) {
+            if (key.matches(".+\\.\\d+")) {
+                String list = key.substring(0, key.lastIndexOf('.'));
+                group.remove(key);
+                group.put(
+                        list,
+                        String.join(
+                                ",",
+                                binder.bind("consort.group." + list, String[].class)
+                                        .get()));
+            }
+        }
+    }
+
+    /** Spring closes the node, after the beans that use it. */
+    Node startNode() {
+        return checked(() -> Node.start(nodeSettings().shutdownHook(false)));
+    }
+
+    /** Does not wait for the group. Instances that start one after another would wait forever. */
+    Group join(Node node) {
+        return checked(() -> node.join(groupSettings()));
+    }
+
+    private NodeSettings nodeSettings() {
+        if (isLocal) {
+            return NodeSettings.named("local").with("tcp", "port", "0");
+        }
+        Map<String, String> properties = new TreeMap<>(values.node().properties());
+        // Otherwise, the consoles of containers would link to one here.
+        properties.putIfAbsent("console", "none");
+        NodeSettings settings = new NodeSettings(nodeName(), properties, values.transports());
+        return values.data().isEmpty() ? settings : settings.data(Path.of(values.data()));
+    }
+
+    /** The default is the TCP address, which no other node has. */
+    private String nodeName() {
+        if (!values.node().name().isEmpty()) {
+            return values.node().name();
+        }
+        Map<String, String> tcp = values.transports().getOrDefault("tcp", Map.of());
+        String port = tcp.getOrDefault("port", "7800");
+        String name = tcp.getOrDefault("advertised", tcp.getOrDefault("bind", "127.0.0.1")) + "-" + port;
+        if (!values.data().isEmpty()) {
+            throw new ConsortPropertyException(
+                    "consort.node.name",
+                    "it is required with consort.data, because a node finds its files by its name");
+        } else if (port.equals("0")
+                || name.length() > MemberId.NAME_LIMIT
+                || !group.getOrDefault("transport", "tcp").equals("tcp")) {
+            throw new ConsortPropertyException(
+                    "consort.node.name", "it is required, because this node's TCP address can't serve as its name");
+        }
+        return name.replaceAll("[^\\w.-]", "-");
+    }
+
+    private GroupSettings groupSettings() {
+        GroupSettings defaults = GroupSettings.named(group.getOrDefault("name", "main"));
+        if (isLocal) {
+            LOG.warn(
+                    "Consort runs one local member, which shares no locks, leaders or data with other instances. To form a group, {}",
+                    values.local() == null ? "set consort.group.seeds" : "remove consort.local");
+            return defaults.with("found.delay.ms", "0");
+        }
+        String protocol = group.getOrDefault("protocol", defaults.protocol());
+        Map<String, String> settings = new TreeMap<>(group);
+        settings.keySet().removeAll(Set.of("name", "protocol", "transport", "seeds"));
+        for (String key : settings.keySet()) {
+            // Consort ignores these, so a group that was meant to be durable would run in memory.
+            if (key.matches("(ring|quorum)\\..*") && !key.startsWith(protocol + ".")) {
+                throw new ConsortPropertyException(
+                        "consort.group." + key,
+                        "it has no effect, because consort.group.protocol is '" + protocol + "'");
+            }
+        }
+        if (group.getOrDefault("quorum.storage", "").strip().equals("durable")
+                && values.data().isEmpty()) {
+            throw new ConsortPropertyException("consort.data", "a durable group needs a directory for its log");
+        }
+        return new GroupSettings(
+                defaults.name(), protocol, group.getOrDefault("transport", defaults.transport()), seeds(), settings);
+    }
+
+    private List<String> seeds() {
+        List<String> seeds = List.of(StringUtils.tokenizeToStringArray(group.getOrDefault("seeds", ""), ","));
+        if (seeds.isEmpty()) {
+            throw new ConsortPropertyException(
+                    "consort.group.seeds", "without seeds, each instance would lead a group of its own");
+        }
+        for (String seed : seeds) {
+            if (!seed.matches(".+:\\d+|(.+@)?file:.+")) {
+                throw new ConsortPropertyException(
+                        "consort.group.seeds", "'" + seed + "' is not HOST:PORT, dns:HOST:PORT or file:/PATH");
+            }
+        }
+        return seeds;
+    }
+
+    private <T> T checked(Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (IllegalArgumentException | UncheckedIOException e) {
+            String why = String.valueOf(e.getMessage());
+            var failure = new ConsortPropertyException(propertiesIn(why), why);
+            failure.initCause(e);
+            throw failure;
+        }
+    }
+
+    /** The properties that one of Consort's messages is about: those whose keys it quotes, or else those whose values it has. */
+    private String propertiesIn(String message) {
+        Map<String, String> all =
+                new TreeMap<>(Map.of("consort.node.name", values.node().name(), "consort.data", values.data()));
+        group.forEach((key, value) -> all.put("consort.group." + key, value));
+        values.transports()
+                .forEach((name, settings) ->
+                        settings.forEach((key, value) -> all.put("consort.transports." + name + "." + key, value)));
+        String detail = message.replaceAll("^(group|transport|node) [^:']*:|closest match: '[^']*'", "");
+        List<String> quoted = Pattern.compile("'([\\w.-]+)'")
+                .matcher(detail)
+                .results()
+                .map(match -> "." + match.group(1) + ".")
+                .toList();
+        Predicate<Map.Entry<String, String>> byKey =
+                property -> quoted.stream().anyMatch((property.getKey() + ".")::contains);
+        Predicate<Map.Entry<String, String>> byValue =
+                property -> Stream.of(StringUtils.tokenizeToStringArray(property.getValue(), ","))
+                        .anyMatch(detail::contains);
+        return Stream.of(byKey, byValue)
+                .map(isMentioned -> all.entrySet().stream()
+                        .filter(isMentioned)
+                        .map(Map.Entry::getKey)
+                        .collect(Collectors.joining(" or ")))
+                .filter(names -> !names.isEmpty())
+                .findFirst()
+                .orElse(message.startsWith("transport") ? "consort.transports.*" : "consort.*");
+    }
+}

@@ -1,0 +1,24 @@
+package org.consort.spring.boot;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Skips calls of a bean's method unless this instance leads an election. It is meant for {@code @Scheduled} methods.
+ *
+ * <p>When the application stops, running calls finish before another instance leads. When leadership is lost, they are interrupted.
+ *
+ * <p>The method returns {@code void}, and is not private, static or final. As with {@code @Transactional}, a proxy makes the check, so it does not
+ * apply to calls from within the same bean.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
+public @interface IfLeader {
+
+    /** The name of the election. The annotations of an application that have the same name share one candidate. */
+    String value();
+}

@@ -1,0 +1,60 @@
+package org.consort.spring.boot;
+
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Objects;
+import java.util.Set;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Puts a proxy before beans with {@link IfLeader} methods, whether or not the application has enabled AOP. */
+final class IfLeaderPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor {
+
+    private static final long serialVersionUID = 1L;
+
+    IfLeaderPostProcessor(ObjectProvider<Candidates> provider) {
+        SingletonSupplier<Candidates> candidates = SingletonSupplier.of(provider::getObject);
+        MethodInterceptor interceptor = invocation -> {
+            candidates.obtain().callIfLeader(election(invocation), invocation);
+            return null;
+        };
+        advisor = new DefaultPointcutAdvisor(new AnnotationMatchingPointcut(null, IfLeader.class, true), interceptor);
+        setProxyTargetClass(true);
+        // Outside of a transaction, so that its commit is part of the call, but on the thread that @Async chooses.
+        setBeforeExistingAdvisors(true);
+        setOrder(LOWEST_PRECEDENCE - 1);
+    }
+
+    private static String election(MethodInvocation invocation) {
+        Class<?> type = AopUtils.getTargetClass(Objects.requireNonNull(invocation.getThis()));
+        Method method = AopUtils.getMostSpecificMethod(invocation.getMethod(), type);
+        return Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, IfLeader.class))
+                .value();
+    }
+
+    /** A method that the proxy can't intercept would run on every instance. */
+    @Override
+    protected boolean isEligible(Class<?> type) {
+        Set<Method> methods = Candidates.annotatedMethods(type, IfLeader.class).keySet();
+        for (Method method : methods) {
+            if (method.getReturnType() != void.class || !isOverridable(method, type)) {
+                throw new IllegalStateException("@IfLeader " + method + " must return void, and a subclass of "
+                        + type.getName() + " must be able to override it");
+            }
+        }
+        return !methods.isEmpty();
+    }
+
+    private static boolean isOverridable(Method method, Class<?> type) {
+        boolean isInherited = (method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0
+                || method.getDeclaringClass().getPackageName().equals(type.getPackageName());
+        return isInherited && (method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) == 0;
+    }
+}

@@ -1,0 +1,24 @@
+package org.consort.spring.boot;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.consort.objects.Lease;
+
+/**
+ * Runs a method of a bean each time that this instance becomes the leader of an election. An election has at most one such method. It returns
+ * {@code void}, and has no parameter or a {@link Lease}.
+ *
+ * <p>The method has its own thread, which is interrupted when leadership is lost or the application stops. It must then end. If it returns earlier, the
+ * instance remains leader. If it throws, the instance steps down, and enters the election again after a second.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
+public @interface Leader {
+
+    /** The name of the election. The annotations of an application that have the same name share one candidate. */
+    String value();
+}

@@ -1,0 +1,73 @@
+package org.consort.spring.boot;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import org.aopalliance.intercept.MethodInvocation;
+import org.consort.objects.Lease;
+
+/** One period of leadership, and the calls of {@link IfLeader} methods that run in it. Thread-safe. */
+final class Term {
+
+    private final Lease lease;
+    private final Lock lock = new ReentrantLock();
+    private final Condition returned = lock.newCondition();
+    /** A thread is listed once for each nested call. */
+    private final List<Thread> callers = new ArrayList<>();
+
+    private boolean isClosed;
+
+    Term(Lease lease) {
+        this.lease = lease;
+    }
+
+    /** Proceeds with a call, unless the term is over. */
+    void call(MethodInvocation invocation) throws Throwable {
+        if (enter()) {
+            try {
+                invocation.proceed();
+            } finally {
+                locked(() -> {
+                    callers.remove(Thread.currentThread());
+                    returned.signalAll();
+                });
+            }
+        }
+    }
+
+    private boolean enter() {
+        Thread thread = Thread.currentThread();
+        lock.lock();
+        try {
+            // A call that is allowed to finish needs its nested calls.
+            return lease.isValid() && (!isClosed || callers.contains(thread)) && callers.add(thread);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void interruptCalls() {
+        locked(() -> callers.forEach(Thread::interrupt));
+    }
+
+    /** Refuses new calls, and waits for those that run. */
+    void close() {
+        locked(() -> {
+            isClosed = true;
+            while (!callers.isEmpty()) {
+                returned.awaitUninterruptibly();
+            }
+        });
+    }
+
+    private void locked(Runnable action) {
+        lock.lock();
+        try {
+            action.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

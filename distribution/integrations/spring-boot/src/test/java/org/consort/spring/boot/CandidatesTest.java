@@ -1,0 +1,229 @@
+package org.consort.spring.boot;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.consort.Group;
+import org.consort.database.Database;
+import org.consort.database.LockHandle;
+import org.consort.database.LockInfo;
+import org.consort.junit.ConsortExtension;
+import org.consort.objects.Lease;
+import org.consort.processes.Await;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.context.event.EventListener;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+
+class CandidatesTest {
+
+    private static final List<String> EVENTS = new CopyOnWriteArrayList<>();
+
+    @RegisterExtension
+    final ConsortExtension consort = ConsortExtension.withMembers(3);
+
+    private final Applications applications = new Applications();
+
+    @AfterEach
+    void stop() {
+        applications.close();
+        EVENTS.clear();
+    }
+
+    static class Billing {
+        private final String name;
+
+        Billing(Group group) {
+            name = group.self().name();
+        }
+
+        @Leader("billing")
+        void lead(Lease lease) {
+            EVENTS.add(name + " leads");
+            awaitInterrupt();
+            EVENTS.add(name + " ends");
+        }
+
+        @IfLeader("billing")
+        void run(Runnable job) {
+            job.run();
+        }
+
+        @EventListener
+        void changed(LeadershipEvent event) {
+            EVENTS.add(name + (event.isLeader() ? " granted" : " revoked"));
+        }
+    }
+
+    /** Swallows the interrupt, as careless code does. */
+    private static void awaitInterrupt() {
+        assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
+    }
+
+    private static void await(String event) throws Exception {
+        Await.until(event, () -> EVENTS.contains(event), () -> EVENTS);
+    }
+
+    private static boolean runs(Billing billing) {
+        AtomicBoolean hasRun = new AtomicBoolean();
+        billing.run(() -> hasRun.set(true));
+        return hasRun.get();
+    }
+
+    private static CompletableFuture<Void> startJob(Billing billing, Runnable job) throws Exception {
+        var ended = CompletableFuture.runAsync(() -> billing.run(() -> {
+            EVENTS.add("job starts");
+            job.run();
+        }));
+        await("job starts");
+        return ended;
+    }
+
+    @Test
+    void a_leader_that_stops_finishes_its_job_before_the_next_one_leads() throws Exception {
+        var context = applications.start(consort.group("a"), Billing.class);
+        Billing a = context.getBean(Billing.class);
+        await("a leads");
+        Semaphore finish = new Semaphore(0);
+        var job = startJob(a, () -> {
+            finish.acquireUninterruptibly();
+            a.run(() -> EVENTS.add(Thread.interrupted() ? "job is interrupted" : "job ends"));
+        });
+        var closed = CompletableFuture.runAsync(context::close);
+        Await.until("a refuses new calls", () -> !runs(a));
+        Billing b = applications.start(consort.group("b"), Billing.class).getBean(Billing.class);
+        assertFalse(runs(b));
+
+        finish.release();
+        CompletableFuture.allOf(job, closed).get();
+        await("b leads");
+        assertEquals(
+                "a granted, a leads, job starts, a ends, job ends, a revoked, b granted, b leads",
+                String.join(", ", EVENTS));
+        assertTrue(runs(b));
+    }
+
+    @Test
+    void a_leader_that_is_cut_off_interrupts_its_methods_and_can_lead_again() throws Exception {
+        Billing a = applications.start(consort.group("a"), Billing.class).getBean(Billing.class);
+        await("a leads");
+        var job = startJob(a, () -> {
+            awaitInterrupt();
+            assertFalse(runs(a));
+        });
+
+        consort.cut("a");
+        await("a revoked");
+        job.get();
+        consort.heal();
+        Await.until("a leads again", () -> runs(a));
+    }
+
+    @Test
+    void a_lazy_bean_leads_and_does_so_again_after_a_restart_of_its_context() throws Exception {
+        var context = applications.start("spring.main.lazy-initialization=true", Billing.class);
+        await("local leads");
+        context.stop();
+        assertFalse(runs(context.getBean(Billing.class)));
+
+        context.start();
+        Await.until("it leads again", () -> runs(context.getBean(Billing.class)));
+    }
+
+    @EnableScheduling
+    static class Reminder {
+        @Scheduled(fixedRate = 1)
+        @IfLeader("billing")
+        void remind() {
+            EVENTS.add("reminded");
+        }
+
+        @Scheduled(initialDelay = 50)
+        void later() {
+            EVENTS.add("later");
+        }
+    }
+
+    @Test
+    void a_scheduled_method_is_skipped_until_the_leader_dies() throws Exception {
+        applications.start(consort.group("a"), Billing.class);
+        await("a leads");
+        applications.start(consort.group("b"), Reminder.class);
+        await("later");
+        assertFalse(EVENTS.contains("reminded"));
+
+        consort.kill("a");
+        await("reminded");
+    }
+
+    @EnableAsync
+    static class Background {
+        @Async
+        @IfLeader("billing")
+        void run() {
+            EVENTS.add("job starts");
+            awaitInterrupt();
+            EVENTS.add("job ends");
+        }
+    }
+
+    @Test
+    void an_asynchronous_method_is_part_of_the_term() throws Exception {
+        var context = applications.start("consort.local=true", Billing.class, Background.class);
+        await("local leads");
+        context.getBean(Background.class).run();
+        await("job starts");
+
+        Database database = context.getBean(Group.class).get(Database.class);
+        LockInfo leadership = database.locks().get().get(0);
+        database.unlock(new LockHandle(leadership.lock(), leadership.token().orElseThrow()))
+                .get();
+        await("job ends");
+    }
+
+    static class Final {
+        @IfLeader("x")
+        final void wrong() {}
+    }
+
+    static class Result {
+        @IfLeader("x")
+        int wrong() {
+            return 1;
+        }
+    }
+
+    static class Everywhere {
+        @Leader("x")
+        @Scheduled(fixedRate = 1)
+        void wrong() {}
+    }
+
+    static class Twice {
+        @Leader("x")
+        void wrong() {}
+
+        @Leader("x")
+        void wrong(Lease lease) {}
+    }
+
+    @Test
+    void a_method_that_would_not_work_stops_the_start() {
+        for (Class<?> bean : List.of(Final.class, Result.class, Everywhere.class, Twice.class)) {
+            var failure = assertThrows(RuntimeException.class, () -> applications.start(consort.group("a"), bean));
+            assertTrue(failure.getMessage().contains(bean.getName() + ".wrong("), failure::toString);
+        }
+    }
+}

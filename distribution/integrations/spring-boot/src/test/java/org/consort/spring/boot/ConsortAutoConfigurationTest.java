@@ -1,0 +1,135 @@
+package org.consort.spring.boot;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.consort.Group;
+import org.consort.GroupSettings;
+import org.consort.Node;
+import org.consort.objects.DistributedCounter;
+import org.consort.shedlock.ConsortLockProvider;
+import org.consort.spring.integration.ConsortLockRegistry;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
+import org.springframework.integration.support.locks.LockRegistry;
+
+@ExtendWith(OutputCaptureExtension.class)
+class ConsortAutoConfigurationTest {
+
+    private static final String MEMBER =
+            "consort.node.name=n1 consort.transports.tcp.port=0 consort.group.seeds=127.0.0.1:1 ";
+
+    @AutoClose
+    private final Applications applications = new Applications();
+
+    @Test
+    void two_local_contexts_share_nothing_and_say_so(CapturedOutput output) {
+        var first = applications.start("");
+        var second = applications.start(MEMBER + "consort.local=true");
+        for (var context : List.of(first, second)) {
+            assertEquals(
+                    1,
+                    DistributedCounter.of(context.getBean(Group.class), "starts")
+                            .incrementAndGet());
+            assertEquals("UP", context.getBean(Groups.class).status());
+            assertInstanceOf(ConsortLockRegistry.class, context.getBean(LockRegistry.class));
+            assertInstanceOf(ConsortLockProvider.class, context.getBean(LockProvider.class));
+        }
+        assertTrue(output.getAll().contains("Consort runs one local member"));
+
+        Groups closed = first.getBean(Groups.class);
+        first.close();
+        assertEquals("DOWN", closed.status());
+        assertEquals("UP", second.getBean(Groups.class).status());
+    }
+
+    @Test
+    void the_application_starts_without_its_group_and_is_out_of_service() {
+        var context = applications.start(MEMBER);
+
+        assertEquals("OUT_OF_SERVICE", context.getBean(Groups.class).status());
+        assertEquals(
+                503,
+                context.getBean(ConsortEndpoint.class)
+                        .list("main", "maps", null, null, null)
+                        .getStatus());
+    }
+
+    @Test
+    void a_durable_group_keeps_its_data_in_the_configured_directory(@TempDir Path data) {
+        String durable = MEMBER.replace("seeds", "seeds[0]") + """
+                consort.group.found=always consort.group.found.delay.ms=0 consort.group.protocol=quorum \
+                consort.group.quorum.storage=durable consort.data=""" + data;
+        for (int start = 1; start <= 2; start++) {
+            try (var context = applications.start(durable)) {
+                assertEquals(
+                        start,
+                        DistributedCounter.of(context.getBean(Group.class), "starts")
+                                .incrementAndGet());
+            }
+        }
+        assertTrue(Files.isDirectory(data.resolve("n1/log-main")));
+    }
+
+    static class SecondGroup {
+        @Bean(defaultCandidate = false)
+        Group audit(Node node) {
+            return node.join(GroupSettings.named("audit"));
+        }
+    }
+
+    @Test
+    void a_further_group_is_monitored_but_not_the_default() {
+        var context = applications.start("", SecondGroup.class);
+
+        assertEquals("main", context.getBean(Group.class).name());
+        assertEquals(
+                Set.of("audit", "main"), context.getBean(Groups.class).details().keySet());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "gruop.seeds=a:1",
+                "node.name=a/b",
+                "node.name=",
+                "data= consort.group.protocol=quorum consort.group.quorum.storage=durable",
+                "group.seeds=",
+                "group.seeds=dns:shop",
+                "group.seeds=${SEEDS}",
+                "group.seed=a:1",
+                "group.suspicion.timeout.ms=2s",
+                "group.protocol=raft",
+                "group.ring.resilience=x",
+                "group.quorum.storage=durable",
+                "group.database.limit.bytes=x",
+                "group.security=encrypted",
+                "group.security.secrets=/no/file",
+                "transports.tcp.prot=1",
+                "transports.tcp.port=70000",
+                "transports.tcp.bind=192.0.2.1",
+                "transports.tpc.port=1"
+            })
+    void a_wrong_property_stops_the_start_with_an_analysis_that_names_it(String property, CapturedOutput output) {
+        assertThrows(RuntimeException.class, () -> applications.start(MEMBER + "consort." + property));
+
+        String name = Pattern.quote("consort." + property.substring(0, property.indexOf('=')));
+        assertTrue(
+                output.getAll().matches("(?s).*FAILED TO START.*(Correct|Property:) " + name + "[;\\s].*"), property);
+    }
+}
