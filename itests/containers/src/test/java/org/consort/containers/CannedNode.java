@@ -50,6 +50,8 @@ final class CannedNode implements AutoCloseable {
         server.createContext(
                 "/v1/groups/main/stack",
                 exchange -> answer(exchange, refusalStatus, JSON.writeValueAsString(Map.of("detail", refusal))));
+        server.createContext(
+                "/v1/groups/main/inventory", exchange -> answer(exchange, 200, "{\"total\": 0, \"items\": []}"));
         server.start();
     }
 
@@ -62,6 +64,7 @@ final class CannedNode implements AutoCloseable {
         ObjectNode pulse = read("""
                 {"before": [], "events": [], "rates": {"time": %d, "entries": 1200, "bytes": 90000, "read": {}, "delivery": {}},
                  "group": {"name": "main", "state": "ACTIVE", "why": "", "self": "%s", "epoch": 1, "models": ["control"], "members": [],
+                  "healthy": true, "failureTolerance": 1,
                            "stack": {"protocol": "%s", "transport": "tcp", "security": "encrypted", "settings": {}}}}
                 """, System.currentTimeMillis(), names.get(0), protocol);
         String first = protocol.equals("ring") ? "sequencer" : "leader";

@@ -64,7 +64,7 @@ class ConsolePageTest {
     void a_blocked_group_shows_the_reason_and_does_not_look_like_a_healthy_one() throws Exception {
         ObjectNode pulse = CannedNode.pulse("quorum", THREE);
         open(pulse);
-        browser.await("h1", "3 members in a quorum led by a");
+        browser.await("#story", "3 members in a quorum led by a");
         Object calm = browser.ask(COLOUR);
         browser.click("#stack label", "ring");
         browser.await("#stack button", "Switch to ring");
@@ -108,6 +108,11 @@ class ConsolePageTest {
         pulse.withObject("/group").put("why", "another group with this name is running, with x");
         open(pulse);
         browser.await("#story", "Another group with this name is running, with x.");
+        browser.await("h1", "Degraded, but can bear 1 more failure");
+
+        pulse.withObject("/group/members/2").put("suspected", true);
+        node.show(pulse);
+        browser.await("h1", "Degraded, and can't bear a failure");
     }
 
     @Test
@@ -152,7 +157,7 @@ class ConsolePageTest {
         pods.subList(count, count + 5).forEach(name -> view.withObject("/left").put(name, "died"));
         open(pulse);
 
-        assertLegible(protocol + "-" + count);
+        assertLegible(browser, protocol + "-" + count);
     }
 
     @ParameterizedTest
@@ -177,7 +182,7 @@ class ConsolePageTest {
             node.show(pulse);
             browser.await("h1", HEADLINES.get(state));
             browser.ask("scrollTo(0, 0)");
-            assertLegible(state + "-" + count);
+            assertLegible(browser, state + "-" + count);
         }
     }
 
@@ -186,15 +191,15 @@ class ConsolePageTest {
         browser.click("#stack label", "ring");
         browser.click("#stack button", "Switch to ring");
         browser.await("dialog h2", "Switch");
-        assertLegible("switch-" + count);
+        assertLegible(browser, "switch-" + count);
         browser.click("dialog button", "Switch");
         browser.await("dialog", "Nothing was changed");
-        assertLegible("refusal-" + count);
+        assertLegible(browser, "refusal-" + count);
         browser.press(Keys.ENTER);
         browser.click("#stack label", "none");
         browser.click("#stack button", "Switch to");
         browser.await("dialog h2", "Remove the protection");
-        assertLegible("unprotect-" + count);
+        assertLegible(browser, "unprotect-" + count);
         browser.click("dialog button", "Cancel");
     }
 
@@ -205,7 +210,7 @@ class ConsolePageTest {
                 .toList();
     }
 
-    private static void assertLegible(String scene) throws Exception {
+    static void assertLegible(Browser browser, String scene) throws Exception {
         String illegible = Files.readString(Path.of("src/test/resources/illegible.js"));
         for (int width : new int[] {390, 1400}) {
             assertEquals(width, browser.widthAt(width), scene + " scrolls sideways");

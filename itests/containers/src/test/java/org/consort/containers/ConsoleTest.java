@@ -4,6 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.consort.Group;
+import org.consort.GroupSettings;
+import org.consort.Node;
+import org.consort.NodeSettings;
+import org.consort.database.Database;
+import org.consort.database.Key;
+import org.consort.database.LockRequest;
+import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
@@ -12,8 +24,11 @@ import org.openqa.selenium.Keys;
 @Tag("full")
 class ConsoleTest extends ContainerFixture {
 
+    private static final List<String> HOSTILE =
+            List.of("<img src=x onerror=alert(1)>", "\"'&limit=1#%", "\u202egnp.exe", "W".repeat(250));
+
     @Test
-    void a_person_switches_the_stack_by_clicks_and_sees_a_member_die() throws Exception {
+    void a_person_switches_the_stack_and_sees_a_death_the_locks_and_a_blocked_group() throws Exception {
         int port = TestHome.freePort();
         // Before the containers: without a browser there is nothing to start them for.
         try (Browser browser = new Browser()) {
@@ -26,7 +41,8 @@ class ConsoleTest extends ContainerFixture {
             String token = Files.readString(tokens).replaceFirst(".*=", "").trim();
             browser.open("http://any:" + token + "@127.0.0.1:" + port + "/console/icon.svg");
             browser.open("http://127.0.0.1:" + port + "/");
-            browser.await("h1", "3 members in a ring, over tcp");
+            browser.await("#story", "3 members in a ring, over tcp");
+            browser.await("h1", "Healthy, and can bear 1 failure");
             assertEquals("Skip to members", browser.press(Keys.TAB).getText());
 
             browser.click("#stack label", "quorum");
@@ -35,17 +51,75 @@ class ConsoleTest extends ContainerFixture {
             browser.await("dialog", "The group runs on quorum over tcp");
             browser.awaitNo("#pauses", "…");
             browser.click("dialog button", "Close");
-            browser.await("h1", "in a quorum led by");
+            browser.await("#story", "in a quorum led by");
             browser.await("#history", "The group switched to quorum over tcp");
 
             homes.get(2).signal("KILL");
-            browser.await("h1", "2 members in a quorum");
+            browser.await("#story", "2 members in a quorum");
             browser.await("#story", "c left");
             browser.await("#history", "c left: its process died");
             browser.awaitNo("#table tr[data-member=c]", "c");
 
             assertEquals(360, browser.widthAt(360));
+            browser.await("h1", "Healthy, but can't bear a failure");
+
+            checkLists(browser);
+        }
+    }
+
+    private void checkLists(Browser browser) throws Exception {
+        try (Node application = Node.start(NodeSettings.named("shop").with("tcp", "port", "0"))) {
+            takeLocks(application.join(
+                    GroupSettings.named(TestHome.GROUP).seeds(homes.get(0).address())));
+            browseLocks(browser);
             browser.assertClean();
         }
+        homes.get(1).signal("STOP");
+        browser.await("h1", "The group is blocked at a");
+        browser.await("#inventory", "This node can't know the leaders and holders while its group is blocked.");
+        browser.click("#inventory button", "Maps");
+        browser.await("#inventory tbody", "prices 0");
+    }
+
+    private static void takeLocks(Group group) throws Exception {
+        Await.until("the application joins", group.joined()::isDone, group::stateDetail);
+        Database database = group.get(Database.class);
+        database.create("objects.locks").join();
+        database.create("map.prices").join();
+        Function<String, CompletableFuture<?>> lock =
+                name -> database.lock(LockRequest.exclusive("objects.locks", Key.of(name)));
+        for (int first = 0; first < 10_000; first += 500) {
+            IntStream.range(first, first + 500)
+                    .mapToObj("invoice-%04d"::formatted)
+                    .map(lock)
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+        HOSTILE.forEach(name -> lock.apply("!" + name).join());
+        var unused = lock.apply("invoice-9999");
+    }
+
+    private static void browseLocks(Browser browser) throws Exception {
+        browser.click("#inventory button", "Elections");
+        assertEquals("Locks", browser.press(Keys.ARROW_RIGHT).getText());
+        browser.await("#inventory", "1–10 of 10,004");
+        for (String name : HOSTILE) {
+            browser.await("#inventory tbody", name);
+        }
+        ConsolePageTest.assertLegible(browser, "locks");
+
+        browser.click("#inventory button", "Next");
+        browser.await("#inventory", "11–20 of 10,004");
+        browser.await("#inventory tbody tr", "invoice-0006 shop –");
+        search(browser, HOSTILE.get(1));
+        browser.await("#inventory", "1–1 of 1\n");
+        search(browser, "ICE-9999");
+        browser.await("#inventory tbody tr", "invoice-9999 shop shop");
+        search(browser, Keys.BACK_SPACE);
+    }
+
+    private static void search(Browser browser, CharSequence text) throws Exception {
+        browser.click("#inventory input", "");
+        browser.press(Keys.chord(Keys.CONTROL, "a"), text);
     }
 }

@@ -1,9 +1,10 @@
 // The page of one group. Its state is in the URL after '#', so that a link to it can be shared.
 
-import { byId, h, setText } from "./dom.js";
+import { byId, h, setText, tabs } from "./dom.js";
 import { Feed, problem } from "./feed.js";
 import { Figure } from "./figure.js";
 import { Jobs } from "./jobs.js";
+import { Inventory } from "./inventory.js";
 import { Table, consoleOf, linkTo } from "./members.js";
 import { Plot } from "./plot.js";
 import { History, Log } from "./record.js";
@@ -53,6 +54,7 @@ class Page {
     this.log.group = group;
     this.log.find.value = asked().get("find") ?? "";
     this.feed = new Feed(group, (pulse) => this.show(pulse), (text) => this.trouble(text));
+    this.inventory = new Inventory(byId("inventory"), group, asked(), setParameter);
     this.tabs();
     new Jobs(byId("jobs"), group);
   }
@@ -91,27 +93,15 @@ class Page {
   }
 
   tabs() {
-    const tabs = [...byId("tabs").children];
-    const open = (tab) => {
-      for (const each of tabs) {
-        each.setAttribute("aria-selected", each === tab);
-        each.tabIndex = each === tab ? 0 : -1;
+    tabs(byId("tabs"), byId(asked().get("show") === "log" ? "tab-log" : "tab-history"), (tab) => {
+      for (const each of byId("tabs").children) {
         byId(each.getAttribute("aria-controls")).hidden = each !== tab;
       }
       setParameter("show", tab.id === "tab-log" ? "log" : "");
       if (tab.id === "tab-log") {
         this.log.load();
       }
-    };
-    byId("tabs").onclick = (click) => tabs.includes(click.target) && open(click.target);
-    byId("tabs").onkeydown = (key) => {
-      if (key.key === "ArrowLeft" || key.key === "ArrowRight") {
-        const other = tabs.find((tab) => tab.tabIndex === -1);
-        open(other);
-        other.focus();
-      }
-    };
-    open(byId(asked().get("show") === "log" ? "tab-log" : "tab-history"));
+    });
   }
 }
 

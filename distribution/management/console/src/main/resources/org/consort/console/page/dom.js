@@ -28,3 +28,25 @@ export function setText(element, text) {
     element.textContent = text;
   }
 }
+
+// Lets clicks and arrow keys select a tab of a list. onOpen receives the first tab, and each later one.
+export function tabs(list, first, onOpen) {
+  const all = [...list.children];
+  const open = (tab) => {
+    for (const each of all) {
+      each.setAttribute("aria-selected", each === tab);
+      each.tabIndex = each === tab ? 0 : -1;
+    }
+    onOpen(tab);
+  };
+  list.onclick = (click) => all.includes(click.target) && open(click.target);
+  list.onkeydown = (key) => {
+    const step = { ArrowLeft: -1, ArrowRight: 1 }[key.key];
+    if (step) {
+      const other = all.at((all.indexOf(key.target) + step) % all.length);
+      open(other);
+      other.focus();
+    }
+  };
+  open(first);
+}

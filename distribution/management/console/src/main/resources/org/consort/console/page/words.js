@@ -73,9 +73,8 @@ export const reason = (why) => REASONS[why] ?? why;
 export const stack = (of) =>
   `${of.protocol} over ${of.transport}${of.security && of.security !== "none" ? `, ${of.security}` : ""}`;
 
-// The first line: the members and the stack.
+// The first line: whether the group is healthy, and how many more failures it can bear.
 export function headline(group) {
-  const members = group.members.length;
   if (group.state === "JOINING") {
     return `${group.self} is looking for its group`;
   }
@@ -85,6 +84,17 @@ export function headline(group) {
   if (group.state === "BLOCKED") {
     return `The group is blocked at ${group.self}`;
   }
+  // A member that does not answer is still in the view, but is one of these failures already.
+  const spare = group.failureTolerance - group.members.filter(isAway).length;
+  if (spare <= 0) {
+    return `${alarm(group) ? "Degraded, and" : "Healthy, but"} can't bear a failure`;
+  }
+  return alarm(group) ? `Degraded, but can bear ${plural(spare, "more failure")}` : `Healthy, and can bear ${plural(spare, "failure")}`;
+}
+
+// The members and the stack.
+function shape(group) {
+  const members = group.members.length;
   const leader = group.members.find((member) => member.role === "leader");
   const how = group.stack.protocol === "ring" ? "in a ring" : `in a ${group.stack.protocol}${leader ? ` led by ${leader.name}` : ", without a leader"}`;
   const over = `over ${group.stack.transport}${group.stack.security === "none" ? "" : `, ${group.stack.security}`}`;
@@ -92,6 +102,8 @@ export function headline(group) {
 }
 
 const isLinked = (member) => member.linkTo && member.linkFrom;
+
+const isAway = (member) => member.suspected || !isLinked(member);
 
 // A member's role, in one word.
 export const condition = (member) => (member.suspected ? "suspected" : member.role);
@@ -101,11 +113,14 @@ export function alarm(group) {
   if (group.state === "BLOCKED" || group.state === "LEFT") {
     return "bad";
   }
-  return group.state !== "ACTIVE" || group.why || group.members.some((member) => member.suspected || !isLinked(member)) ? "doubt" : "";
+  return group.state !== "ACTIVE" || !group.healthy || group.why || group.members.some(isAway) ? "doubt" : "";
 }
 
-// The second line: why the group is blocked or needs attention, else the last important event, or that there is none.
-export function story(group, events, now) {
+// The second line.
+export const story = (group, events, now) => (group.state === "ACTIVE" ? `${shape(group)}. ` : "") + news(group, events, now);
+
+// Why the group is blocked or needs attention, else the last important event, or that there is none.
+function news(group, events, now) {
   if (group.why || group.state !== "ACTIVE") {
     return group.why && sentence(group.why);
   }
@@ -122,7 +137,7 @@ export function story(group, events, now) {
     return `${event(last, ` ${since(last.time, now)} ago`)}.`;
   }
   return group.members.length === 1
-    ? "A second member would keep the group alive if this one were lost."
+    ? "Three members can bear the loss of a machine."
     : "All members are connected.";
 }
 

@@ -1,0 +1,108 @@
+// What applications keep in the group. The node searches and pages the lists, so only one page is ever loaded.
+
+import { h, setText, tabs } from "./dom.js";
+import { problem } from "./feed.js";
+import { bytes, count, list, sentence } from "./words.js";
+
+const PAGE_ROWS = 10;
+const REFRESH_MILLIS = 2000;
+const TYPING_MILLIS = 150;
+const TIMEOUT_MILLIS = 10_000;
+const NUMBERS = { size: count, bytes };
+const LISTS = {
+  elections: { title: "Elections", columns: { leader: "Leader", candidates: "Next in line" }, empty: "No member takes part in an election." },
+  locks: { title: "Locks", columns: { holders: "Held by", waiters: "Waiting" }, empty: "No lock is held." },
+  maps: { title: "Maps", columns: { size: "Entries", bytes: "Size" }, empty: "There are no maps." },
+  queues: { title: "Queues", columns: { size: "Items" }, empty: "No queue has items." },
+  voters: { title: "Voters", columns: { role: "Role", state: "State" }, empty: "No voters are known yet." },
+  standby: { title: "Standby", columns: { state: "State", holder: "Runs on", ready: "Ready", failed: "Failed" }, empty: "There are no standby services." },
+};
+
+const cell = (field, value) =>
+  field in NUMBERS
+    ? h("td", { class: "number" }, NUMBERS[field](value))
+    : h("td", { class: field === "state" ? value : field }, list([value].flat()) || "–");
+
+// A name may contain characters that reverse the direction of the text. They must not affect its neighbours.
+const row = (item, fields) =>
+  h("tr", {}, h("th", { scope: "row" }, h("bdi", {}, item.name), item.table && item.table !== "objects.locks" ? h("small", {}, `in ${item.table}`) : ""), fields.map((field) => cell(field, item[field])));
+
+export class Inventory {
+  #list;
+  #offset = 0;
+  #timer;
+  #request = new AbortController();
+
+  // The list and the search text come from the URL's parameters, and go to setParameter.
+  constructor(place, group, parameters, setParameter) {
+    this.group = group;
+    this.search = h("input", { type: "search", placeholder: "Search by name", "aria-label": "Search this list", maxlength: 256, value: parameters.get("search") ?? "" });
+    this.search.oninput = () => {
+      setParameter("search", this.search.value);
+      this.#schedule(0, TYPING_MILLIS);
+    };
+    this.status = h("span", { class: "hint", role: "status" });
+    this.previous = h("button", { type: "button", onclick: () => this.#schedule(this.#offset - PAGE_ROWS) }, "Previous");
+    this.next = h("button", { type: "button", onclick: () => this.#schedule(this.#offset + PAGE_ROWS) }, "Next");
+    this.table = h("table");
+    const panel = h("div", { role: "tabpanel", id: "inventory-list" }, h("p", { class: "tools" }, this.search, this.status, h("span", { class: "pages" }, this.previous, this.next)), this.table);
+    const buttons = Object.entries(LISTS).map(([value, { title }]) => h("button", { role: "tab", value, "aria-controls": panel.id }, title));
+    place.append(h("div", { role: "tablist", "aria-label": "Lists" }, buttons), panel);
+    tabs(place.firstChild, buttons.find((tab) => tab.value === parameters.get("list")) ?? buttons[0], (tab) => {
+      this.#list = tab.value;
+      panel.setAttribute("aria-label", tab.textContent);
+      setParameter("list", tab === buttons[0] ? "" : tab.value);
+      this.#draw({}, "Loading…");
+      this.#schedule(0);
+    });
+    document.addEventListener("visibilitychange", () => this.#schedule(this.#offset));
+  }
+
+  // Replaces any earlier request, whose late answer would show another page.
+  #schedule(offset, delayMillis = 0) {
+    this.#offset = Math.max(0, offset);
+    this.#request.abort();
+    this.#request = new AbortController();
+    clearTimeout(this.#timer);
+    if (!document.hidden) {
+      this.#timer = setTimeout(() => this.#load(this.#request.signal), delayMillis);
+    }
+  }
+
+  async #load(replaced) {
+    const began = performance.now();
+    const query = new URLSearchParams({ search: this.search.value.trim(), offset: this.#offset, limit: PAGE_ROWS });
+    let page = {};
+    const why = await problem(async () => {
+      const answer = await fetch(`/v1/groups/${encodeURIComponent(this.group)}/inventory/${this.#list}?${query}`, { signal: AbortSignal.timeout(TIMEOUT_MILLIS) });
+      page = answer.ok ? await answer.json() : {};
+      return answer;
+    });
+    if (replaced.aborted) {
+      return;
+    }
+    if (this.#offset > 0 && this.#offset >= page.total) {
+      this.#schedule(Math.floor((page.total - 1) / PAGE_ROWS) * PAGE_ROWS);
+      return;
+    }
+    this.#draw(page, why && sentence(why.replace(/^not executed: /, "")));
+    // Counting a long queue takes time. A console must not keep its node busy.
+    this.#schedule(this.#offset, Math.max(REFRESH_MILLIS, why ? 0 : 5 * (performance.now() - began)));
+  }
+
+  #draw({ items = [], total = 0 }, message) {
+    const { columns, empty } = LISTS[this.#list];
+    const head = Object.entries({ name: "Name", ...columns }).map(([field, title]) => h("th", { scope: "col", class: field in NUMBERS ? "number" : undefined }, title));
+    const table = h("table", { hidden: total === 0 }, h("thead", {}, h("tr", {}, head)), h("tbody", {}, items.map((item) => row(item, Object.keys(columns)))));
+    // Otherwise, a selected name would be lost with each refresh.
+    if (!table.isEqualNode(this.table)) {
+      this.table.replaceWith(table);
+      this.table = table;
+    }
+    const end = this.#offset + items.length;
+    setText(this.status, message || (total > 0 ? `${count(this.#offset + 1)}–${count(end)} of ${count(total)}` : this.search.value.trim() ? "No name matches." : empty));
+    this.next.parentElement.hidden = total <= PAGE_ROWS;
+    this.previous.disabled = this.#offset === 0;
+    this.next.disabled = end >= total;
+  }
+}
