@@ -138,7 +138,7 @@ public final class Candidate {
     /** Makes sure that all earlier holders have stopped. Returns whether the daemon may start. */
     private boolean takeOver() throws IOException, InterruptedException {
         while (lease.mustWait()) {
-            log("waiting for one lease, because the group may not know of an earlier holder");
+            log("waiting for 15 s, because the group may not know of an earlier holder");
             if (!renewAfter(PERIOD_MILLIS) || isAskedToStop()) {
                 return false;
             }

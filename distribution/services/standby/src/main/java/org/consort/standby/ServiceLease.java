@@ -59,7 +59,6 @@ final class ServiceLease {
     private Row move = row;
     private long receivedMillis;
     private long unchangedSinceMillis;
-    private long longestLeaseMillis;
 
     private String claim = "";
     private String line = "";
@@ -75,7 +74,6 @@ final class ServiceLease {
         this.clockMillis = clockMillis;
         this.holderKey = "holder/" + settings.service();
         this.candidateKey = "candidate/" + settings.service() + "/" + name;
-        this.longestLeaseMillis = settings.leaseMillis();
     }
 
     /** Sets what the following requests publish about this candidate. */
@@ -109,8 +107,10 @@ final class ServiceLease {
             return false;
         }
         // After the claim, so that the line can't be older than the claim's.
-        line = table.line().orElseThrow(() -> new IOException("the node has left the group"));
-        notBeforeMillis = receivedMillis + (line.equals(row.get(LINE)) ? 0 : longestLeaseMillis);
+        line = table.line()
+                .orElseThrow(() ->
+                        new IOException("the node has not met another member yet; if this lasts, check its seeds"));
+        notBeforeMillis = receivedMillis + (line.equals(row.get(LINE)) ? 0 : StandbySettings.MAX_LEASE_MILLIS);
         deadlineMillis = sentMillis + holdMillis();
         token = row.revision();
         mayRelease = false;
@@ -226,6 +226,5 @@ final class ServiceLease {
         receivedMillis = nowMillis;
         row = newRow;
         move = newMove;
-        longestLeaseMillis = Math.max(longestLeaseMillis, rowLeaseMillis());
     }
 }

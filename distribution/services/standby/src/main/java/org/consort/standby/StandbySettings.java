@@ -20,6 +20,9 @@ record StandbySettings(
 
     private static final long MIN_LEASE_MILLIS = 6000;
 
+    /** A candidate waits this long for a holder that the group may have forgotten. All versions must agree on it. */
+    static final long MAX_LEASE_MILLIS = 15_000;
+
     /** Parses a command line. Throws {@link IllegalArgumentException} with a message for the user. */
     static StandbySettings of(CommandLine line) {
         List<String> operands = line.operands(Integer.MAX_VALUE);
@@ -40,6 +43,10 @@ record StandbySettings(
             throw new IllegalArgumentException(
                     "--lease is too short to be safe: a holder needs 4 s to outlast the failure of another member, and"
                             + " 2 s to stop. Use at least 6s");
+        } else if (leaseMillis > MAX_LEASE_MILLIS) {
+            throw new IllegalArgumentException(
+                    "--lease is too long to be safe: if the group loses its state, the other candidates wait only 15 s"
+                            + " for this one. Use at most 15s");
         }
         return new StandbySettings(
                 operands.get(0),

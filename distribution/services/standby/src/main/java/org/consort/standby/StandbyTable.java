@@ -55,7 +55,10 @@ final class StandbyTable {
         return String.valueOf(send("GET", "/" + group, Map.of()).get("self"));
     }
 
-    /** The line of the group's history, which changes whenever acknowledged writes may have been lost. Empty until the node has joined. */
+    /**
+     * The line of the group's history, which changes whenever acknowledged writes may have been lost. Empty until the node has joined, or has been
+     * joined: a node without its seeds or its disk may have founded a second group.
+     */
     Optional<String> line() throws IOException {
         if (!(send("GET", "/" + group, Map.of()).get("view") instanceof Map<?, ?> view)) {
             return Optional.empty();
@@ -65,7 +68,8 @@ final class StandbyTable {
                     "group '" + group + "' has the policy 'last-survivor', so both sides of a partition would run the"
                             + " daemon: use a group with the policy 'majority' or 'static'");
         }
-        return Optional.of(String.valueOf(view.get("line")));
+        boolean isFoundingView = view.get("number") instanceof Number number && number.longValue() == 1;
+        return isFoundingView ? Optional.empty() : Optional.of(String.valueOf(view.get("line")));
     }
 
     /** Executes a transaction, and returns the rows that it reads. Returns empty if a condition does not hold. */

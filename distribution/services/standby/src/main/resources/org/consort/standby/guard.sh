@@ -84,7 +84,9 @@ run_daemon() {
     while ((is_stopping)) && are_others_running; do
         sleep 0.01
     done
-    echo "the daemon exited with code $code"
+    local hint=
+    ((code)) || hint=", but it must stay in the foreground"
+    echo "the daemon exited with code $code$hint"
 }
 
 if [ "$mode" = probe ]; then

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CandidateTest {
 
     @RegisterExtension
-    final ConsortExtension consort = ConsortExtension.withMembers(1);
+    final ConsortExtension consort = ConsortExtension.withMembers(2);
 
     @TempDir
     Path folder;
@@ -111,6 +111,15 @@ class CandidateTest {
 
         awaitListed("down.* a=the daemon exited with code 7");
         awaitListed("active a");
+    }
+
+    @Test
+    void a_daemon_that_detaches_is_killed_with_the_remedy() throws Exception {
+        released("");
+        start("a", "mkdir once 2>/dev/null && setsid -f sleep 601; true");
+
+        awaitListed("down.* must stay in the foreground");
+        assertEquals(Optional.empty(), child());
     }
 
     @Test

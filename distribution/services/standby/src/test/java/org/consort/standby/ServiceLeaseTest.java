@@ -31,7 +31,7 @@ class ServiceLeaseTest {
 
     @RegisterExtension
     final ConsortExtension consort =
-            ConsortExtension.withMembers(1).settings(settings -> settings.with("policy", policy));
+            ConsortExtension.withMembers(2).settings(settings -> settings.with("policy", policy));
 
     private interface Fault {
         void strike() throws IOException;
@@ -49,7 +49,7 @@ class ServiceLeaseTest {
         node = Fixture.endpoint(consort.group("a"));
         a = candidate("a", "6s");
         b = candidate("b", "6s");
-        assertEquals(6000, millisUntilStart(a));
+        millisUntilStart(a);
     }
 
     private ServiceLease candidate(String name, String lease) throws IOException {
@@ -104,6 +104,14 @@ class ServiceLeaseTest {
     }
 
     private void foundAgain() {
+        foundAlone();
+        consort.start("b");
+        consort.awaitView("a", "b");
+    }
+
+    private void foundAlone() {
+        consort.stop("b");
+        consort.awaitView("a");
         consort.stop("a");
         node = Fixture.endpoint(consort.start("a"));
         consort.awaitView("a");
@@ -168,8 +176,8 @@ class ServiceLeaseTest {
     void the_lease_of_the_holder_counts() throws IOException {
         release(a);
 
-        assertEquals(0, millisUntilStart(candidate("c", "20s")));
-        assertEquals(20_000, millisUntilStart(b));
+        assertEquals(0, millisUntilStart(candidate("c", "12s")));
+        assertEquals(12_000, millisUntilStart(b));
     }
 
     @Test
@@ -220,8 +228,28 @@ class ServiceLeaseTest {
         a.renew();
 
         assertFalse(a.isHeld());
-        assertEquals(6000, millisUntilStart(b));
+        assertEquals(15_000, millisUntilStart(b));
         assertTrue(b.token() > a.token());
+    }
+
+    @Test
+    void a_forgotten_holder_with_a_longer_lease_stops_first() throws IOException {
+        release(a);
+        ServiceLease c = candidate("c", "15s");
+        millisUntilStart(c);
+        database().delete(TABLE, ROW).join();
+
+        millisUntilStart(b);
+
+        assertTrue(nowMillis >= c.deadlineMillis() + 2000, "two holders");
+    }
+
+    @Test
+    void a_node_that_has_founded_a_group_of_its_own_starts_no_daemon() {
+        foundAlone();
+
+        assertThrows(IOException.class, b::tryAcquire);
+        assertFalse(b.isHeld());
     }
 
     @Test
@@ -233,7 +261,7 @@ class ServiceLeaseTest {
         database().create(TABLE).join();
         database().put(TABLE, ROW, backup.getBytes(StandardCharsets.UTF_8)).join();
 
-        assertEquals(6000, millisUntilStart(b));
+        assertEquals(15_000, millisUntilStart(b));
     }
 
     @Test
@@ -246,7 +274,7 @@ class ServiceLeaseTest {
 
     @Test
     void a_move_reserves_the_lease_for_its_target_but_not_forever() throws IOException {
-        candidate("c", "1h").observe();
+        candidate("c", "15s").observe();
         FutureTask<String> move = new FutureTask<>(() -> Fixture.run(node, "standby move web --to c"));
         Daemons.start(move, "move");
         Await.until("the holder learns of the move", () -> {

@@ -17,7 +17,8 @@ class StandbySettingsTest {
         web                                              | SERVICE -- PROGRAM
         a/b -- true                                      | invalid service
         web --lease 5999ms -- true                       | Use at least 6s
-        web --lease 2h -- true                           | at most 1h
+        web --lease 16s -- true                          | at most 15s
+        web --stop-timeout 2h -- true                    | at most 1h
         web --address 10.0.0.1/8 -- true                 | together
         web --address 10.0.0.1 --device eth0 -- true     | prefix length
         web --address ::2/64 --address ::3/64 -- true    | exactly one value

@@ -79,7 +79,7 @@ final class Help {
           --check          succeeds while the daemon works; runs every second
           --fence          powers off $CONSORT_PREVIOUS, a holder that has not confirmed its stop
           --name           of this candidate (the node's name)
-          --lease          how long the others wait for a silent holder (6s, the minimum)
+          --lease          how long the others wait for a silent holder, 6s to 15s (6s)
           --start-timeout  for the fence, and for the first successful check (60s)
           --check-timeout  how long checks may fail or hang (5s)
           --stop-timeout   between SIGTERM and SIGKILL (10s)
