@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
@@ -73,6 +74,7 @@ public final class FileTrees {
             if (zip.size() == 0 || zip.size() > MAX_FILES) {
                 throw new ZipException("it has " + zip.size() + " files");
             }
+            long leftBytes = Files.size(archive);
             for (ZipEntry entry : zip.stream().toList()) {
                 Path file = directory.resolve(entry.getName()).normalize();
                 if (!file.startsWith(directory.normalize())) {
@@ -80,13 +82,28 @@ public final class FileTrees {
                 } else if (entry.isDirectory()) {
                     Files.createDirectory(file);
                 } else {
-                    try (InputStream in = zip.getInputStream(entry)) {
-                        Files.copy(in, file);
-                    }
+                    leftBytes -= extract(zip, entry, file, leftBytes);
                 }
             }
         }
         return list(directory).get(0);
+    }
+
+    /** Returns the size of the file. The size that the entry claims may be forged. */
+    private static long extract(ZipFile zip, ZipEntry entry, Path file, long limitBytes) throws IOException {
+        try (InputStream in = zip.getInputStream(entry);
+                OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW)) {
+            byte[] buffer = new byte[BUFFER_BYTES];
+            long bytes = 0;
+            for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
+                bytes += length;
+                if (bytes > limitBytes) {
+                    throw new ZipException("its files are larger than the archive");
+                }
+                out.write(buffer, 0, length);
+            }
+            return bytes;
+        }
     }
 
     /** The entries of a directory; none if it does not exist. */

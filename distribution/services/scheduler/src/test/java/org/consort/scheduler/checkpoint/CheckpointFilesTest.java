@@ -41,6 +41,18 @@ class CheckpointFilesTest {
     }
 
     @Test
+    void an_archive_cannot_expand_beyond_its_own_size() throws Exception {
+        Path archive = folder.resolve("bomb.zip");
+        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive))) {
+            zip.putNextEntry(new ZipEntry("r"));
+            zip.write(new byte[1 << 20]);
+        }
+
+        assertThrows(ZipException.class, () -> FileTrees.unpack(archive, folder.resolve("restart")));
+        assertTrue(Files.size(folder.resolve("restart/r")) <= Files.size(archive));
+    }
+
+    @Test
     void a_damaged_or_incomplete_copy_does_not_replace_a_good_one() throws Exception {
         CheckpointStore store = new CheckpointStore(folder.resolve("store"));
         ArchiveId id =
