@@ -147,6 +147,16 @@ public final class CheckpointStore {
         Files.deleteIfExists(path(id));
     }
 
+    /** Moves an archive out of this store, and leaves it to the operator. */
+    public void setAside(ArchiveId id) throws IOException {
+        Path target = Files.createDirectories(directory.resolve("orphaned")).resolve(id.fileName());
+        Files.move(path(id), target, StandardCopyOption.ATOMIC_MOVE);
+        LOG.warn(
+                "job={} the group has no record of the checkpoint {}: use it as the input of a new job, or delete it",
+                id.job(),
+                target);
+    }
+
     private Path path(ArchiveId id) {
         return directory.resolve(id.fileName());
     }

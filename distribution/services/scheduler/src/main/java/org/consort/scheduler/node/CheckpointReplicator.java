@@ -124,11 +124,7 @@ final class CheckpointReplicator implements AutoCloseable {
             return;
         }
         for (ArchiveId archive : store.list()) {
-            check(archive.fileName(), () -> {
-                if (table.checkpoints().isGarbage(archive)) {
-                    store.delete(archive);
-                }
-            });
+            check(archive.fileName(), () -> removeIfGarbage(archive));
         }
         for (String id : table.checkpoints().ids()) {
             check("job " + id, () -> {
@@ -139,6 +135,17 @@ final class CheckpointReplicator implements AutoCloseable {
                     replaceLostCopies(checkpoint);
                 }
             });
+        }
+    }
+
+    private void removeIfGarbage(ArchiveId archive) throws IOException {
+        if (!table.checkpoints().isGarbage(archive)) {
+            return;
+        }
+        if (table.checkpoints().isOrphaned(archive)) {
+            store.setAside(archive);
+        } else {
+            store.delete(archive);
         }
     }
 

@@ -72,6 +72,21 @@ final class CheckpointTable {
         }
     }
 
+    /** Whether {@linkplain #isGarbage garbage} may be a job's last checkpoint, whose commit was lost when the group was founded again, restored or forced. */
+    boolean isOrphaned(ArchiveId archive) {
+        if (archive.token() >= database.tokenBase()) {
+            return false;
+        }
+        CheckpointRow row = known(archive.job());
+        return database.get(JobTable.JOBS, Key.of(archive.job()))
+                .map(JobText::read)
+                // A later job may have the same id.
+                .filter(job -> job.index() < archive.token())
+                .filter(job ->
+                        archive.sequence() < row.sequence() || job.state().isFinal() && row.equals(CheckpointRow.EMPTY))
+                .isEmpty();
+    }
+
     private static CheckpointRow read(Optional<Row> row) {
         return row.map(CheckpointRow::read).orElse(CheckpointRow.EMPTY);
     }

@@ -163,6 +163,20 @@ class CheckpointsTest {
     }
 
     @Test
+    void a_checkpoint_that_the_group_has_lost_track_of_is_set_aside() throws Exception {
+        commit(1);
+        // An earlier group had a job with the same id.
+        String name = new ArchiveId(ID, members.table(1).tokenBase() - 1, 0, "0".repeat(64)).fileName();
+        Path archive = Files.writeString(folder.resolve("b/checkpoints-work").resolve(name), "a week of work");
+
+        AWAIT.until("it is noticed", () -> !Files.exists(archive));
+
+        assertEquals(
+                "a week of work",
+                Files.readString(archive.resolveSibling("orphaned").resolve(name)));
+    }
+
+    @Test
     void writing_in_place_fails_the_job_which_keeps_its_checkpoints_until_it_is_cancelled() throws Exception {
         commit(1);
 
