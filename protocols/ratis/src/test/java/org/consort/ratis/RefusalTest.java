@@ -13,14 +13,18 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import org.consort.Force;
 import org.consort.Group;
 import org.consort.GroupSettings;
+import org.consort.MemberId;
 import org.consort.Node;
 import org.consort.NodeSettings;
 import org.consort.ProtocolStack;
+import org.consort.database.machine.DatabaseFactory;
 import org.consort.host.ConsortNode;
 import org.consort.host.modules.HostModules;
 import org.consort.host.runtime.JvmEnvironment;
+import org.consort.objects.DistributedMap;
 import org.consort.processes.Await;
 import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
@@ -94,6 +98,23 @@ class RefusalTest {
         Await.until("the reason", () -> b.stateDetail().contains("can't create a directory"), b::stateDetail);
         a.submit(ByteBuffer.allocate(1)).join();
         assertEquals(1, a.view().number());
+    }
+
+    @Test
+    void a_change_that_is_forced_onto_an_unwritable_directory_is_undone_and_keeps_a_large_state() throws Exception {
+        Files.createFile(folder.resolve("b"));
+        Group b = node("b", ratis).join(GROUP, new DatabaseFactory());
+        b.joined().join();
+        var map = DistributedMap.of(b, "map", String.class, String.class);
+        for (int i = 0; i < 20; i++) {
+            map.put("key" + i, "x".repeat(500_000));
+        }
+        MemberId before = b.self();
+
+        b.changeStack(RATIS, Force.EVEN_IF_ORDERING).join();
+
+        Await.until("the return", () -> !b.self().equals(before) && b.state() == Group.State.ACTIVE, b::stateDetail);
+        assertEquals(20, map.size());
     }
 
     private static void assertRefused(Group group, ProtocolStack stack, String reason) {

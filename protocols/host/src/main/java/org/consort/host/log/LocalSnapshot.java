@@ -32,6 +32,7 @@ public final class LocalSnapshot {
     private final GroupSnapshot.Head head;
     private final Executor transfer;
     private final DataDirectory directory;
+    private final long fallbackBytes;
     private final BiConsumer<LocalSnapshot, Throwable> failed;
     private final List<String> names = new ArrayList<>();
 
@@ -51,16 +52,19 @@ public final class LocalSnapshot {
      * Creates a snapshot without models; {@link #take} has to follow.
      *
      * @param transfer the transfer executor
+     * @param fallbackBytes how much of a model stays in memory if the disk fails, since this may be the only copy
      * @param failed called on that executor if a model's state can't be written. The snapshot is useless then
      */
     public LocalSnapshot(
             GroupSnapshot.Head head,
             Executor transfer,
             DataDirectory directory,
+            long fallbackBytes,
             BiConsumer<LocalSnapshot, Throwable> failed) {
         this.head = head;
         this.transfer = transfer;
         this.directory = directory;
+        this.fallbackBytes = fallbackBytes;
         this.failed = failed;
     }
 
@@ -119,7 +123,7 @@ public final class LocalSnapshot {
 
     private void spool(String name, Snapshot snapshot) {
         transfer.execute(() -> {
-            Spool into = new Spool(directory, memoryBytesEach);
+            Spool into = new Spool(directory, memoryBytesEach, fallbackBytes);
             try (snapshot) {
                 snapshot.writeTo(into.output());
                 spools.put(name, into);

@@ -17,6 +17,7 @@ import org.consort.host.storage.DivergenceLog;
 import org.consort.host.wire.LogPosition;
 import org.consort.host.wire.StateCopy;
 import org.consort.host.wire.StateCopy.Kind;
+import org.consort.spi.MemoryShare;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -156,6 +157,7 @@ public final class RetainedState {
                 of.head(),
                 host.executors().transfer(),
                 host.environment().dataDirectory().unrestricted(),
+                MemoryShare.STATE.of(host.environment().heapBytes()),
                 this::failed);
         copy = taken;
         boolean isComplete =

@@ -21,10 +21,11 @@ public final class Spool extends OutputStream {
     private static final int MEMORY_LIMIT_BYTES = 1 << 23;
 
     private final DataDirectory directory;
-    private final long memoryBytes;
+    private final long fallbackBytes;
     private final List<byte[]> pieces = new ArrayList<>();
     private @Nullable FileChannel file;
     private byte[] open = new byte[PIECE_BYTES];
+    private long memoryBytes;
     private int used;
     private long flushed;
 
@@ -35,8 +36,14 @@ public final class Spool extends OutputStream {
 
     /** Creates an empty spool that keeps about this many bytes in memory. */
     public Spool(DataDirectory directory, long memoryBytes) {
+        this(directory, memoryBytes, 0);
+    }
+
+    /** Creates an empty spool that keeps up to {@code fallbackBytes} in memory if it can't write its file. */
+    public Spool(DataDirectory directory, long memoryBytes, long fallbackBytes) {
         this.directory = directory;
         this.memoryBytes = memoryBytes;
+        this.fallbackBytes = fallbackBytes;
     }
 
     /** How many bytes were written. */
@@ -69,19 +76,43 @@ public final class Spool extends OutputStream {
     }
 
     private void flushPiece() throws IOException {
-        if (file == null && flushed >= memoryBytes) {
-            file = PrivateDirectory.openTemporaryFile(directory.path(), ".spool");
-        }
-        FileChannel to = file;
-        if (to == null) {
+        if (flushed < memoryBytes || !writePiece()) {
             pieces.add(open);
             open = new byte[PIECE_BYTES];
-        } else {
-            directory.checkSpace(used);
-            writeFully(to, ByteBuffer.wrap(open, 0, used));
         }
         flushed += used;
         used = 0;
+    }
+
+    /** Returns false if the disk has failed, and all earlier pieces are now in memory. */
+    private boolean writePiece() throws IOException {
+        try {
+            if (file == null) {
+                file = PrivateDirectory.openTemporaryFile(directory.path(), ".spool");
+            }
+            directory.checkSpace(used);
+            writeFully(file, ByteBuffer.wrap(open, 0, used));
+            return true;
+        } catch (IOException e) {
+            if (flushed >= fallbackBytes) {
+                throw e;
+            }
+            moveToMemory();
+            return false;
+        }
+    }
+
+    private void moveToMemory() throws IOException {
+        List<byte[]> written = new ArrayList<>();
+        for (long at = (long) pieces.size() * PIECE_BYTES; at < flushed; at += PIECE_BYTES) {
+            written.add(read(at, PIECE_BYTES));
+        }
+        pieces.addAll(written);
+        memoryBytes = fallbackBytes;
+        if (file != null) {
+            file.close();
+            file = null;
+        }
     }
 
     private static void writeFully(FileChannel to, ByteBuffer bytes) throws IOException {

@@ -191,6 +191,20 @@ class ChunkTransferTest {
     }
 
     @Test
+    void a_spool_falls_back_to_a_limited_amount_of_memory_when_the_disk_fills() throws IOException {
+        DataDirectory small = new DataDirectory(directory, () -> 1 << 20);
+        byte[] all = bytes(3_000_000);
+        try (Spool spool = new Spool(small, 1 << 18, 4 << 20)) {
+            spool.write(all, 0, 1_500_000);
+            small.reserve("orders", 1 << 20);
+            spool.write(all, 1_500_000, 1_500_000);
+
+            assertArrayEquals(all, spool.open().readAllBytes());
+            assertThrows(IOException.class, () -> spool.write(all));
+        }
+    }
+
+    @Test
     void a_spool_does_not_use_the_space_that_logs_have_reserved() throws IOException {
         DataDirectory small = new DataDirectory(directory, () -> 3 << 20);
         byte[] bytes = new byte[1 << 19];
