@@ -33,9 +33,12 @@ import org.apache.ratis.server.ServerFactory;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
+import org.apache.ratis.util.ProtoUtils;
 import org.consort.MemberId;
 import org.consort.spi.Blocking;
 import org.consort.spi.MalformedException;
@@ -61,7 +64,7 @@ final class FrameRpc implements ServerFactory, RaftServerRpc {
 
     /** An incoming request. It returns the reply, and may block. */
     interface Request {
-        MessageLite execute(RaftServer server) throws IOException;
+        CompletableFuture<? extends MessageLite> execute(RaftServer server) throws IOException;
     }
 
     private record Call<R>(MemberId callee, Parser<R> parser, CompletableFuture<R> reply) {
@@ -107,10 +110,10 @@ final class FrameRpc implements ServerFactory, RaftServerRpc {
                 var request = parse(RequestVoteRequestProto.parser(), bytes);
                 // Ratis ignores the vote of a server with an empty log, which may have lost its disk. Ours has only
                 // missed the first entry, and may be needed for a majority. The host decides when a member ends.
-                return server -> server.requestVote(request).toBuilder()
+                return server -> CompletableFuture.completedFuture(server.requestVote(request).toBuilder()
                         .clearLastEntry()
                         .clearShouldShutdown()
-                        .build();
+                        .build());
             }
             case APPEND_ENTRIES -> {
                 // An initializing server refuses to vote. If the leader dies while it adds that server, the others
@@ -118,18 +121,38 @@ final class FrameRpc implements ServerFactory, RaftServerRpc {
                 var request = parse(AppendEntriesRequestProto.parser(), bytes).toBuilder()
                         .clearInitializing()
                         .build();
-                return server -> server.appendEntries(request);
+                return server -> append(server, request);
             }
             case INSTALL_SNAPSHOT -> {
                 var request = parse(InstallSnapshotRequestProto.parser(), bytes);
-                return server -> server.installSnapshot(request);
+                return server -> CompletableFuture.completedFuture(server.installSnapshot(request));
             }
             case START_LEADER_ELECTION -> {
                 var request = parse(StartLeaderElectionRequestProto.parser(), bytes);
-                return server -> server.startLeaderElection(request);
+                return server -> CompletableFuture.completedFuture(server.startLeaderElection(request));
             }
             default -> throw new IllegalArgumentException(kind + " is not a request");
         }
+    }
+
+    /** When Ratis truncates its log, it forgets the changes of voters in the same request. So a separate request truncates it first. */
+    private static CompletableFuture<AppendEntriesReplyProto> append(
+            RaftServer server, AppendEntriesRequestProto request) throws IOException {
+        RaftLog log = server.getDivision(
+                        ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()))
+                .getRaftLog();
+        for (int i = 0; i < request.getEntriesCount(); i++) {
+            TermIndex held = log.getTermIndex(request.getEntries(i).getIndex());
+            if (held != null && held.getTerm() != request.getEntries(i).getTerm()) {
+                var upToConflict = request.toBuilder()
+                        .clearEntries()
+                        .addAllEntries(request.getEntriesList().subList(0, i + 1))
+                        .setLeaderCommit(RaftLog.INVALID_LOG_INDEX);
+                return server.appendEntriesAsync(upToConflict.build())
+                        .thenCombine(server.appendEntriesAsync(request), (first, reply) -> reply);
+            }
+        }
+        return server.appendEntriesAsync(request);
     }
 
     private static <T> T parse(Parser<T> parser, ByteBuffer bytes) {

@@ -335,7 +335,8 @@ final class RatisProtocol implements Protocol {
             leaderSeenNanos = nowNanos;
             context.stalled("");
         } else if (nowNanos - leaderSeenNanos > settings.stallNanos()) {
-            context.stalled("Ratis has no leader that this member can reach; its voters are " + status.voters());
+            context.stalled(
+                    "Ratis has no leader that this member can reach; check the links and disks of " + status.voters());
         }
     }
 

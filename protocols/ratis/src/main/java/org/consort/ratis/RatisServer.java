@@ -40,6 +40,7 @@ import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.ProtoUtils;
 import org.apache.ratis.util.function.CheckedFunction;
 import org.consort.MemberId;
+import org.consort.spi.Blocking;
 import org.consort.spi.protocol.ProtocolContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -159,7 +160,14 @@ final class RatisServer {
     /** Serves another server's request. If it fails, there is no reply. */
     void serve(FrameRpc.Request request, int bytes, Consumer<byte[]> onReply) {
         execute(bytes, () -> {}, running -> {
-            onReply.accept(request.execute(running).toByteArray());
+            var reply = request.execute(running);
+            // After a disk error, Ratis never completes its open writes.
+            while (!Blocking.awaitUninterruptibly(reply, TimeUnit.SECONDS.toNanos(1))) {
+                if (worker.isShutdown()) {
+                    return;
+                }
+            }
+            onReply.accept(Blocking.join(reply).toByteArray());
             campaignOnlyAsVoter(running);
         });
     }
