@@ -125,7 +125,7 @@ final class FrameRpc implements ServerFactory, RaftServerRpc {
             }
             case INSTALL_SNAPSHOT -> {
                 var request = parse(InstallSnapshotRequestProto.parser(), bytes);
-                return server -> CompletableFuture.completedFuture(server.installSnapshot(request));
+                return server -> CompletableFuture.completedFuture(install(server, request));
             }
             case START_LEADER_ELECTION -> {
                 var request = parse(StartLeaderElectionRequestProto.parser(), bytes);
@@ -138,9 +138,7 @@ final class FrameRpc implements ServerFactory, RaftServerRpc {
     /** When Ratis truncates its log, it forgets the changes of voters in the same request. So a separate request truncates it first. */
     private static CompletableFuture<AppendEntriesReplyProto> append(
             RaftServer server, AppendEntriesRequestProto request) throws IOException {
-        RaftLog log = server.getDivision(
-                        ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()))
-                .getRaftLog();
+        RaftLog log = division(server, request.getServerRequest()).getRaftLog();
         for (int i = 0; i < request.getEntriesCount(); i++) {
             TermIndex held = log.getTermIndex(request.getEntries(i).getIndex());
             if (held != null && held.getTerm() != request.getEntries(i).getTerm()) {
@@ -153,6 +151,20 @@ final class FrameRpc implements ServerFactory, RaftServerRpc {
             }
         }
         return server.appendEntriesAsync(request);
+    }
+
+    /** Ratis refuses the snapshot of a deposed leader, but would still adopt its voters. */
+    private static MessageLite install(RaftServer server, InstallSnapshotRequestProto request) throws IOException {
+        long term = division(server, request.getServerRequest()).getInfo().getCurrentTerm();
+        var checked = request.toBuilder();
+        if (request.getLeaderTerm() < term) {
+            checked.clearLastRaftConfigurationLogEntryProto();
+        }
+        return server.installSnapshot(checked.build());
+    }
+
+    private static RaftServer.Division division(RaftServer server, RaftRpcRequestProto header) throws IOException {
+        return server.getDivision(ProtoUtils.toRaftGroupId(header.getRaftGroupId()));
     }
 
     private static <T> T parse(Parser<T> parser, ByteBuffer bytes) {

@@ -13,10 +13,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.ProtoUtils;
 import org.consort.MemberId;
 import org.consort.internal.FileTrees;
@@ -68,6 +71,21 @@ class FollowerTest {
     }
 
     @Test
+    void ignores_the_voters_in_the_snapshot_of_a_deposed_leader() throws Exception {
+        append(2, voters(1, 0, LEADER, SELF), voters(2, 1, LEADER, SELF, JOINER))
+                .get(20, TimeUnit.SECONDS);
+        var stale = InstallSnapshotRequestProto.newBuilder()
+                .setServerRequest(header())
+                .setLeaderTerm(1)
+                .setSnapshotChunk(InstallSnapshotRequestProto.SnapshotChunkProto.getDefaultInstance())
+                .setLastRaftConfigurationLogEntryProto(voters(1, 0, LEADER, SELF));
+
+        serve(FrameKind.INSTALL_SNAPSHOT, stale.build()).get(20, TimeUnit.SECONDS);
+
+        assertEquals(Set.of(LEADER, SELF, JOINER), server.status().voters());
+    }
+
+    @Test
     void shuts_down_after_its_files_were_deleted() throws Exception {
         append(1, voters(1, 0, LEADER, SELF)).get(20, TimeUnit.SECONDS);
         FileTrees.delete(directory);
@@ -89,18 +107,26 @@ class FollowerTest {
     /** Entry 0 is of term 1. The leader of term 2 has committed all that it sends. */
     private CompletableFuture<byte[]> append(long term, LogEntryProto... entries) {
         var request = AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(header())
                 .setLeaderTerm(term)
                 .setLeaderCommit(term == 1 ? 0 : entries.length)
                 .addAllEntries(List.of(entries));
-        request.getServerRequestBuilder()
-                .setRequestorId(FrameRpc.peerId(LEADER).toByteString())
-                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.valueOf(group)));
         if (entries[0].getIndex() > 0) {
             request.getPreviousLogBuilder().setTerm(1);
         }
+        return serve(FrameKind.APPEND_ENTRIES, request.build());
+    }
+
+    private RaftRpcRequestProto.Builder header() {
+        return RaftRpcRequestProto.newBuilder()
+                .setRequestorId(FrameRpc.peerId(LEADER).toByteString())
+                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.valueOf(group)));
+    }
+
+    private CompletableFuture<byte[]> serve(FrameKind kind, MessageLite request) {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
-        ByteBuffer bytes = ByteBuffer.wrap(request.build().toByteArray());
-        server.serve(FrameRpc.parseRequest(FrameKind.APPEND_ENTRIES, bytes), 0, reply::complete);
+        ByteBuffer bytes = ByteBuffer.wrap(request.toByteArray());
+        server.serve(FrameRpc.parseRequest(kind, bytes), 0, reply::complete);
         return reply;
     }
 
