@@ -119,9 +119,12 @@ final class FrameRpc implements ServerFactory, RaftServerRpc {
                 // An initializing server refuses to vote. If the leader dies while it adds that server, the others
                 // may need its vote already.
                 var request = parse(AppendEntriesRequestProto.parser(), bytes).toBuilder()
-                        .clearInitializing()
-                        .build();
-                return server -> append(server, request);
+                        .clearInitializing();
+                if (!request.hasPreviousLog()) {
+                    // Ratis would commit one entry more than it has compared with the leader's.
+                    request.setLeaderCommit(RaftLog.INVALID_LOG_INDEX);
+                }
+                return server -> append(server, request.build());
             }
             case INSTALL_SNAPSHOT -> {
                 var request = parse(InstallSnapshotRequestProto.parser(), bytes);

@@ -86,6 +86,16 @@ class FollowerTest {
     }
 
     @Test
+    void replaces_its_first_entry_after_a_heartbeat_of_the_next_leader() throws Exception {
+        append(1, voters(1, 0, LEADER, SELF)).get(20, TimeUnit.SECONDS);
+        append(2).get(20, TimeUnit.SECONDS);
+
+        append(2, voters(2, 0, LEADER, SELF)).get(20, TimeUnit.SECONDS);
+
+        assertEquals(List.of(2L, 0L), server.lastPosition());
+    }
+
+    @Test
     void shuts_down_after_its_files_were_deleted() throws Exception {
         append(1, voters(1, 0, LEADER, SELF)).get(20, TimeUnit.SECONDS);
         FileTrees.delete(directory);
@@ -104,14 +114,14 @@ class FollowerTest {
         }
     }
 
-    /** Entry 0 is of term 1. The leader of term 2 has committed all that it sends. */
+    /** A previous entry is of term 1. Only the leader of term 2 has committed entries. */
     private CompletableFuture<byte[]> append(long term, LogEntryProto... entries) {
         var request = AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(header())
                 .setLeaderTerm(term)
-                .setLeaderCommit(term == 1 ? 0 : entries.length)
+                .setLeaderCommit(term == 1 ? -1 : entries.length)
                 .addAllEntries(List.of(entries));
-        if (entries[0].getIndex() > 0) {
+        if (entries.length > 0 && entries[0].getIndex() > 0) {
             request.getPreviousLogBuilder().setTerm(1);
         }
         return serve(FrameKind.APPEND_ENTRIES, request.build());
