@@ -110,6 +110,7 @@ class RatisGroupTest {
         var unused = a.get(Services.class)
                 .replicate(Greeter.class, "greeter", new Greetings())
                 .hotStandby();
+        a.get(Services.class).ready("greeter").join();
         assertEquals(
                 "hello, b",
                 b.get(Services.class).proxy(Greeter.class, "greeter").greet("b"));
