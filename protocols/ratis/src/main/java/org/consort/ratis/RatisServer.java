@@ -161,6 +161,7 @@ final class RatisServer {
     void serve(FrameRpc.Request request, int bytes, Consumer<byte[]> onReply) {
         execute(bytes, () -> {}, running -> {
             var reply = request.execute(running);
+            campaignOnlyAsVoter(running);
             // After a disk error, Ratis never completes its open writes.
             while (!Blocking.awaitUninterruptibly(reply, TimeUnit.SECONDS.toNanos(1))) {
                 if (worker.isShutdown()) {
@@ -168,7 +169,6 @@ final class RatisServer {
                 }
             }
             onReply.accept(Blocking.join(reply).toByteArray());
-            campaignOnlyAsVoter(running);
         });
     }
 

@@ -3,6 +3,7 @@ package org.consort.ratis;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.consort.Delivery;
@@ -27,6 +28,7 @@ class RatisFaultsTest {
     private static final long FOREVER = 1_000_000;
 
     private final RatisFactory factory = new RatisFactory();
+    private Map<String, String> settings = Map.of();
 
     @AfterEach
     void deleteFiles() throws InterruptedException {
@@ -64,6 +66,8 @@ class RatisFaultsTest {
 
     @Test
     void a_follower_can_salvage_an_entry_that_only_the_leader_has_delivered() {
+        // The only reply must not come too late.
+        settings = Map.of("election.timeout.ms", "1500");
         ProtocolSim sim = start(2, 0, 600_000);
         sim.submit("a", Delivery.ATOMIC);
         sim.submit("b", Delivery.ATOMIC);
@@ -87,7 +91,8 @@ class RatisFaultsTest {
     }
 
     private ProtocolSim start(int members, long loadMillis, long suspicionMillis) {
-        Schedule schedule = Schedule.quiet(1, members).load(new Schedule.Load(loadMillis, 30_000, 100, 1));
+        Schedule schedule =
+                Schedule.quiet(1, members).settings(settings).load(new Schedule.Load(loadMillis, 30_000, 100, 1));
         ProtocolSim sim =
                 new ProtocolSim(new TestedProtocol(factory, left -> false, suspicionMillis), schedule, Trace.last(80));
         sim.start();
