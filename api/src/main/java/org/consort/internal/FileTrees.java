@@ -1,11 +1,12 @@
 package org.consort.internal;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** Operations on a directory and everything in it. */
 public final class FileTrees {
@@ -15,14 +16,22 @@ public final class FileTrees {
     /** Deletes a file or a directory with its contents, if it exists. Follows no links. Another thread may be deleting the same files. */
     public static void delete(Path path) throws IOException {
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            try (DirectoryStream<Path> children = Files.newDirectoryStream(path)) {
-                for (Path child : children) {
-                    delete(child);
-                }
-            } catch (NoSuchFileException e) {
-                return;
+            if (!Files.isWritable(path)) {
+                path.toFile().setWritable(true);
+            }
+            for (Path child : list(path)) {
+                delete(child);
             }
         }
         Files.deleteIfExists(path);
+    }
+
+    /** The entries of a directory; none if it does not exist. */
+    public static List<Path> list(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
+        }
     }
 }

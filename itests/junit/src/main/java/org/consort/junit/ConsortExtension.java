@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +32,7 @@ import org.consort.View;
 import org.consort.host.ConsortNode;
 import org.consort.host.modules.HostModules;
 import org.consort.host.runtime.JvmEnvironment;
+import org.consort.internal.FileTrees;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.jspecify.annotations.Nullable;
@@ -323,10 +323,8 @@ public final class ConsortExtension
     /** A halted node may still finish a task that creates or deletes a file. Such a task is its last. */
     private static void delete(Path directory) throws IOException {
         for (int attempt = 1; Files.exists(directory); attempt++) {
-            try (Stream<Path> files = Files.walk(directory)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.deleteIfExists(file);
-                }
+            try {
+                FileTrees.delete(directory);
             } catch (DirectoryNotEmptyException | UncheckedIOException e) {
                 if (attempt == 10) {
                     throw e;

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.consort.internal.FileTrees;
 import org.osgi.framework.Bundle;
 
 /**
@@ -68,11 +69,11 @@ final class DataAreas {
     void retain(List<Bundle> committed) throws IOException {
         inUse.retainAll(committed);
         Path trash = folder.resolve("trash");
-        delete(trash);
+        FileTrees.delete(trash);
         for (Bundle bundle : inUse) {
             for (Path old : savedVersions(bundle)) {
                 // A crash must not leave a part of it.
-                delete(Files.move(old, trash));
+                FileTrees.delete(Files.move(old, trash));
             }
         }
     }
@@ -110,7 +111,7 @@ final class DataAreas {
     /** The copy appears completely or not at all. */
     private static void copy(Path from, Path to) throws IOException {
         Path temporary = to.resolveSibling("data.tmp");
-        delete(temporary);
+        FileTrees.delete(temporary);
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) {
                 Files.copy(
@@ -120,17 +121,7 @@ final class DataAreas {
                         LinkOption.NOFOLLOW_LINKS);
             }
         }
-        delete(to);
+        FileTrees.delete(to);
         Files.move(temporary, to);
-    }
-
-    private static void delete(Path tree) throws IOException {
-        if (Files.exists(tree)) {
-            try (Stream<Path> files = Files.walk(tree)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
-        }
     }
 }

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import org.consort.internal.FileTrees;
 
 /** The demo's folder. It has a home for each container, made from the distribution, on free ports. */
 final class Workspace {
@@ -76,11 +76,7 @@ final class Workspace {
 
     /** Deletes all of it. */
     void clear() throws IOException {
-        try (Stream<Path> all = Files.walk(folder)) {
-            for (Path each : all.sorted(java.util.Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(each);
-            }
-        }
+        FileTrees.delete(folder);
     }
 
     private static void write(Path file, String... lines) throws IOException {

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.consort.internal.FileTrees;
 
 /**
  * The directory in which a command writes its checkpoints. A checkpoint is complete when it is renamed to a matching name. A file that is written

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.consort.internal.Digests;
+import org.consort.internal.FileTrees;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +50,7 @@ public final class CheckpointStore {
 
     /** Stores a file or directory, under the id that the function returns for its digest. */
     public ArchiveId pack(Path checkpoint, Function<String, ArchiveId> id) throws IOException, InterruptedException {
-        return write(Files.size(checkpoint), out -> FileTrees.pack(checkpoint, out), id.andThen(Optional::of))
+        return write(Files.size(checkpoint), out -> CheckpointFiles.pack(checkpoint, out), id.andThen(Optional::of))
                 .orElseThrow();
     }
 
@@ -126,7 +127,7 @@ public final class CheckpointStore {
     /** See {@link FileTrees#unpack}. */
     public Path unpack(ArchiveId id, Path target) throws IOException {
         requireSpace(size(id));
-        return FileTrees.unpack(path(id), target);
+        return CheckpointFiles.unpack(path(id), target);
     }
 
     public long size(ArchiveId id) throws IOException {

@@ -159,7 +159,7 @@ public final class CheckpointTransfer implements AutoCloseable {
             }
             message.reply(ByteBuffer.wrap(reply));
         } catch (IOException e) {
-            message.reject(FileTrees.explain(e));
+            message.reject(CheckpointFiles.explain(e));
         } catch (MalformedException e) {
             message.reject(e.getMessage());
         } catch (InterruptedException e) {

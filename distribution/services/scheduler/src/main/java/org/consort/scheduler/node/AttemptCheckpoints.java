@@ -16,9 +16,9 @@ import org.consort.scheduler.Job;
 import org.consort.scheduler.checkpoint.ArchiveId;
 import org.consort.scheduler.checkpoint.CheckpointDirectory;
 import org.consort.scheduler.checkpoint.CheckpointDirectory.WrittenInPlaceException;
+import org.consort.scheduler.checkpoint.CheckpointFiles;
 import org.consort.scheduler.checkpoint.CheckpointStore;
 import org.consort.scheduler.checkpoint.CheckpointTransfer;
-import org.consort.scheduler.checkpoint.FileTrees;
 import org.consort.scheduler.node.CheckpointRow.Manifest;
 import org.consort.spi.Blocking;
 import org.slf4j.Logger;
@@ -163,7 +163,7 @@ final class AttemptCheckpoints implements AutoCloseable {
 
     /** Shows a failure in the job's state, and backs off. */
     private void report(String what, Exception cause) throws InterruptedException {
-        String text = what + ": " + FileTrees.explain(cause);
+        String text = what + ": " + CheckpointFiles.explain(cause);
         if (!text.equals(problem)) {
             LOG.warn("job={} {}", id, text);
         }

@@ -13,10 +13,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.consort.Group;
+import org.consort.internal.FileTrees;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.checkpoint.CheckpointDirectory.WrittenInPlaceException;
-import org.consort.scheduler.checkpoint.FileTrees;
+import org.consort.scheduler.checkpoint.CheckpointFiles;
 import org.consort.scheduler.process.CommandProcess;
 import org.consort.scheduler.process.CommandProcess.Invocation;
 import org.consort.scheduler.process.ExitStatus;
@@ -118,7 +119,8 @@ final class JobSlot {
             ExitStatus status = job.spec().ranks() == 1 ? runCommand(folder, Map.of()) : runWithRanks(folder);
             return new Result(status, interruption.getNow(Optional.empty()));
         } catch (IOException e) {
-            return new Result(ExitStatus.because("could not be started: " + FileTrees.explain(e)), Optional.empty());
+            return new Result(
+                    ExitStatus.because("could not be started: " + CheckpointFiles.explain(e)), Optional.empty());
         } catch (InterruptedException schedulerIsClosed) {
             throw new CompletionException(schedulerIsClosed);
         } finally {
@@ -169,7 +171,9 @@ final class JobSlot {
             } catch (WrittenInPlaceException e) {
                 cancel();
                 return new ExitStatus(
-                        OptionalInt.empty(), FileTrees.explain(e), await(ended).output());
+                        OptionalInt.empty(),
+                        CheckpointFiles.explain(e),
+                        await(ended).output());
             }
         }
     }

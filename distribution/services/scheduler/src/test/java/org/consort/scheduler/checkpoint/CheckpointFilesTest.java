@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipOutputStream;
+import org.consort.internal.FileTrees;
 import org.consort.scheduler.CheckpointPolicy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -34,7 +35,7 @@ class CheckpointFilesTest {
                 zip.putNextEntry(new ZipEntry(path));
             }
 
-            assertThrows(ZipException.class, () -> FileTrees.unpack(archive, folder.resolve("restart")));
+            assertThrows(ZipException.class, () -> CheckpointFiles.unpack(archive, folder.resolve("restart")));
             assertFalse(Files.exists(folder.resolve("escaped")));
             assertEquals(Optional.empty(), ArchiveId.parse(new ArchiveId(path, 1, 1, "0".repeat(64)).fileName()));
         }
@@ -48,7 +49,7 @@ class CheckpointFilesTest {
             zip.write(new byte[1 << 20]);
         }
 
-        assertThrows(ZipException.class, () -> FileTrees.unpack(archive, folder.resolve("restart")));
+        assertThrows(ZipException.class, () -> CheckpointFiles.unpack(archive, folder.resolve("restart")));
         assertTrue(Files.size(folder.resolve("restart/r")) <= Files.size(archive));
     }
 

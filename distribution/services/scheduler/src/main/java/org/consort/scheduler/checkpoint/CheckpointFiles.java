@@ -7,10 +7,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.Deflater;
@@ -18,16 +16,17 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
+import org.consort.internal.FileTrees;
 
-/** Packs, unpacks and deletes a file or a directory with its contents. Never follows a link. */
-public final class FileTrees {
+/** Packs and unpacks a file or a directory with its contents. Never follows a link. */
+public final class CheckpointFiles {
 
     /** A ZIP file's directory is in memory while it is written or read. */
     private static final int MAX_FILES = 10_000;
 
     private static final int BUFFER_BYTES = 64 << 10;
 
-    private FileTrees() {}
+    private CheckpointFiles() {}
 
     /** Writes an uncompressed ZIP file, and closes the stream. */
     static void pack(Path root, OutputStream out) throws IOException {
@@ -68,7 +67,7 @@ public final class FileTrees {
      * @throws ZipException if {@link #pack} can't have written the archive, for example because a path leaves the directory
      */
     static Path unpack(Path archive, Path directory) throws IOException {
-        delete(directory);
+        FileTrees.delete(directory);
         Files.createDirectories(directory);
         try (ZipFile zip = new ZipFile(archive.toFile())) {
             if (zip.size() == 0 || zip.size() > MAX_FILES) {
@@ -86,7 +85,7 @@ public final class FileTrees {
                 }
             }
         }
-        return list(directory).get(0);
+        return FileTrees.list(directory).get(0);
     }
 
     /** Returns the size of the file. The size that the entry claims may be forged. */
@@ -106,31 +105,9 @@ public final class FileTrees {
         }
     }
 
-    /** The entries of a directory; none if it does not exist. */
-    public static List<Path> list(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.toList();
-        } catch (NoSuchFileException e) {
-            return List.of();
-        }
-    }
-
     /** Describes a failure for operators. The message of a {@link FileSystemException} may be just a path. */
     public static String explain(Exception failure) {
         String message = failure.getMessage();
         return message == null || failure instanceof FileSystemException ? failure.toString() : message;
-    }
-
-    /** Does nothing if the path does not exist. */
-    public static void delete(Path root) throws IOException {
-        if (Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) {
-            if (!Files.isWritable(root)) {
-                Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
-            }
-            for (Path file : list(root)) {
-                delete(file);
-            }
-        }
-        Files.deleteIfExists(root);
     }
 }
