@@ -161,7 +161,7 @@ final class ClientDatabase {
     /** A write to the tables of the distributed objects, or a lock on them, can give a group two leaders, or the same ID twice. */
     private String writable(String table) {
         whySecret(table).ifPresent(request::requireToken);
-        if (table.startsWith("objects.")) {
+        if (table.startsWith("objects.") || table.equals("map.shedlock")) {
             request.requireToken("table '" + table + "' belongs to the locks, counters and queues of applications");
         }
         return table;

@@ -126,8 +126,9 @@ class AccessMatrixTest {
             """;
 
     private static final List<String> SECRET = List.of("scheduler.jobs", "etcd.auth", "with-etcd-users");
-    private static final List<String> TABLES =
-            Stream.concat(Stream.of("t", "objects.leaders"), SECRET.stream()).toList();
+    private static final List<String> TABLES = Stream.concat(
+                    Stream.of("t", "objects.leaders", "map.shedlock"), SECRET.stream())
+            .toList();
     private static final HttpSettings.Bounds BOUNDS = HttpSettings.of(Map.of()).bounds();
     private static final NodeServices NODE = new NodeServices();
 
