@@ -2,10 +2,12 @@ package org.consort.spring.boot;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
 import org.consort.Group;
 import org.consort.Registration;
@@ -17,14 +19,18 @@ import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.EventListener;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** The application's candidates, one for each election that an annotation names. They start after the web server, and withdraw before it stops. */
@@ -34,19 +40,32 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
 
     private final ConfigurableApplicationContext context;
     private final Map<String, Candidate> candidates = new ConcurrentHashMap<>();
+    private final SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("consort-withdrawal-");
     private volatile boolean isRunning;
 
     Candidates(ConfigurableApplicationContext context) {
         this.context = context;
+        threads.setDaemon(true);
     }
 
-    /** Skips Spring's own beans, which would only slow down the start. */
+    /** A full search of Spring's own beans would slow down the start. Its package also has applications, such as PetClinic. */
     static <A extends Annotation> Map<Method, A> annotatedMethods(Class<?> type, Class<A> annotation) {
         MethodIntrospector.MetadataLookup<A> lookup =
                 method -> AnnotatedElementUtils.findMergedAnnotation(method, annotation);
         return type.getName().startsWith("org.springframework.")
+                        && Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
+                                .noneMatch(method -> method.isAnnotationPresent(annotation))
                 ? Map.of()
                 : MethodIntrospector.selectMethods(type, lookup);
+    }
+
+    /** Whether Spring calls this method when it creates or destroys a bean. Such calls bypass proxies. */
+    static boolean isLifecycleCallback(Method method, Class<?> type) {
+        return AnnotatedElementUtils.isAnnotated(method, "jakarta.annotation.PostConstruct")
+                || AnnotatedElementUtils.isAnnotated(method, "jakarta.annotation.PreDestroy")
+                || Stream.of(InitializingBean.class, DisposableBean.class)
+                        .anyMatch(
+                                callback -> callback.isAssignableFrom(type) && ClassUtils.hasMethod(callback, method));
     }
 
     /** Looks at the types of the beans, so that lazy ones take part too. */
@@ -99,8 +118,6 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
 
     private CompletableFuture<Void> withdraw() {
         isRunning = false;
-        SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("consort-withdrawal-");
-        threads.setDaemon(true);
         return CompletableFuture.allOf(candidates.values().stream()
                 .map(candidate -> CompletableFuture.runAsync(candidate.registration::close, threads))
                 .toArray(CompletableFuture<?>[]::new));
@@ -125,15 +142,23 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
         }
 
         void setTask(Object bean, Method method) {
+            Class<?> type = AopUtils.getTargetClass(bean);
             boolean takesLease = List.of(method.getParameterTypes()).equals(List.of(Lease.class));
             if (method.getReturnType() != void.class || method.getParameterCount() > 0 && !takesLease) {
                 throw new IllegalStateException(
                         "@Leader " + method + " must return void, and have no parameter or a Lease");
             } else if (AnnotatedElementUtils.hasAnnotation(method, Async.class)
+                    || AnnotatedElementUtils.hasAnnotation(type, Async.class)
+                    || AnnotatedElementUtils.hasAnnotation(method, EventListener.class)
+                    || isLifecycleCallback(method, type)
                     || !AnnotatedElementUtils.findMergedRepeatableAnnotations(method, Scheduled.class)
                             .isEmpty()) {
                 throw new IllegalStateException("@Leader " + method
-                        + " would run without leadership: use @IfLeader with @Scheduled and @Async");
+                        + " would run without leadership: it must not be a lifecycle callback,"
+                        + " and @Scheduled, @Async and @EventListener need @IfLeader instead");
+            } else if (Modifier.isFinal(method.getModifiers()) && AopUtils.isCglibProxy(bean)) {
+                throw new IllegalStateException(
+                        "@Leader " + method + " must not be final, because its bean has a proxy");
             } else if (task != null) {
                 throw new IllegalStateException(
                         "@Leader " + method + " is the second one of election '" + name + "': give it another name");
@@ -171,8 +196,9 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
                 CompletableFuture.anyOf(withdrawn, lost).get();
             } finally {
                 current.close();
-                Thread.interrupted();
-                announce(false, lease);
+                // The interrupt that ends the term may still be on its way, and must not hit a listener that cleans up.
+                CompletableFuture.runAsync(() -> announce(false, lease), threads)
+                        .join();
             }
         }
 

@@ -25,6 +25,8 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
@@ -56,6 +58,9 @@ final class ConsortProperties {
                 new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter()));
         isLocal = Objects.requireNonNullElse(
                 values.local(), values.equals(new Values(null, "", new NodeValues("", Map.of()), Map.of(), Map.of())));
+        if (isLocal && values.local() == null) {
+            refuseMisspeltSeeds(environment);
+        }
         group.putAll(values.group());
         // A list arrives as seeds.0 and seeds.1, mixed from all sources. Bound as a list, it comes from only one.
         for (String key : values.group().keySet()) {
@@ -68,6 +73,22 @@ final class ConsortProperties {
                                 ",",
                                 binder.bind("consort.group." + list, String[].class)
                                         .get()));
+            }
+        }
+    }
+
+    /** The binder ignores other prefixes, and unknown environment variables and system properties. */
+    private static void refuseMisspeltSeeds(Environment environment) {
+        Pattern seeds = Pattern.compile("(consort.*|group.?)seeds");
+        for (var source : ConfigurationPropertySources.get(environment)) {
+            if (source instanceof IterableConfigurationPropertySource names) {
+                for (var name : names) {
+                    if (seeds.matcher(name.toString()).find()) {
+                        throw new ConsortPropertyException(
+                                name.toString(),
+                                "without consort.group.seeds (CONSORT_GROUP_SEEDS), each instance would lead a group of its own");
+                    }
+                }
             }
         }
     }

@@ -11,8 +11,8 @@ import java.lang.annotation.Target;
  *
  * <p>When the application stops, running calls finish before another instance leads. When leadership is lost, they are interrupted.
  *
- * <p>The method returns {@code void}, and is not private, static or final. As with {@code @Transactional}, a proxy makes the check, so it does not
- * apply to calls from within the same bean.
+ * <p>The method returns {@code void}, and is not private, static, final, or a lifecycle callback such as {@code @PostConstruct}. As with
+ * {@code @Transactional}, a proxy makes the check, so it does not apply to calls from within the same bean.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -47,6 +47,9 @@ final class IfLeaderPostProcessor extends AbstractBeanFactoryAwareAdvisingPostPr
             if (method.getReturnType() != void.class || !isOverridable(method, type)) {
                 throw new IllegalStateException("@IfLeader " + method + " must return void, and a subclass of "
                         + type.getName() + " must be able to override it");
+            } else if (Candidates.isLifecycleCallback(method, type)) {
+                throw new IllegalStateException("@IfLeader " + method
+                        + " is a lifecycle callback, which would run on every instance: use only @Leader");
             }
         }
         return !methods.isEmpty();

@@ -1,16 +1,19 @@
 package org.consort.spring.boot;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import jakarta.annotation.PostConstruct;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.database.Database;
 import org.consort.database.LockHandle;
@@ -21,6 +24,7 @@ import org.consort.processes.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
@@ -219,11 +223,47 @@ class CandidatesTest {
         void wrong(Lease lease) {}
     }
 
+    static class Migration {
+        @IfLeader("x")
+        @PostConstruct
+        void wrong() {}
+    }
+
+    static class Listener {
+        @Leader("x")
+        @EventListener(ContextRefreshedEvent.class)
+        void wrong() {}
+    }
+
+    @Async
+    static class Detached {
+        @Leader("x")
+        void wrong() {}
+    }
+
+    static class Proxied {
+        @Leader("x")
+        final void wrong() {}
+
+        @IfLeader("x")
+        void run() {}
+    }
+
     @Test
     void a_method_that_would_not_work_stops_the_start() {
-        for (Class<?> bean : List.of(Final.class, Result.class, Everywhere.class, Twice.class)) {
-            var failure = assertThrows(RuntimeException.class, () -> applications.start(consort.group("a"), bean));
-            assertTrue(failure.getMessage().contains(bean.getName() + ".wrong("), failure::toString);
-        }
+        assertAll(Stream.of(
+                        Final.class,
+                        Result.class,
+                        Everywhere.class,
+                        Twice.class,
+                        Migration.class,
+                        Listener.class,
+                        Detached.class,
+                        Proxied.class)
+                .map(bean -> () -> {
+                    var failure = assertThrows(
+                            RuntimeException.class, () -> applications.start(consort.group("a"), bean), bean::getName);
+                    assertTrue(failure.getMessage().contains(bean.getName() + ".wrong("), failure::toString);
+                }));
     }
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -26,6 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.integration.support.locks.LockRegistry;
 
 @ExtendWith(OutputCaptureExtension.class)
@@ -100,6 +103,27 @@ class ConsortAutoConfigurationTest {
         assertEquals("main", context.getBean(Group.class).name());
         assertEquals(
                 Set.of("audit", "main"), context.getBean(Groups.class).details().keySet());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"CONSORT_SEEDS", "CONSORT_GROUPS_SEEDS_0", "consrot.group.seeds", "spring.consort.group.seeds"})
+    void misspelt_seeds_do_not_give_each_instance_its_own_group(String name) {
+        assertThrows(ConsortPropertyException.class, () -> bindVariable(name));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CONSORT_GROUP_SEEDS", "CONSORT_GROUP_SEEDS_0", "CONSORT_HOME", "CASSANDRA_SEEDS"})
+    void other_variables_are_accepted(String name) {
+        bindVariable(name);
+    }
+
+    private static void bindVariable(String name) {
+        var environment = new StandardEnvironment();
+        environment
+                .getPropertySources()
+                .addFirst(new SystemEnvironmentPropertySource("systemEnvironment", Map.of(name, "a:1")));
+        var unused = new ConsortProperties(environment);
     }
 
     @ParameterizedTest
