@@ -98,6 +98,8 @@ class CandidateTest {
         awaitListed("active a");
         start("b", "echo $CONSORT_TOKEN >>log; touch b; sleep 600", "--check", inFolder("test -e b"));
         awaitListed("active a - \\d+ b");
+        String inventory = Fixture.run(node, "inventory standby");
+        assertTrue(inventory.matches(".*web .*active.*"), inventory);
 
         String token = Fixture.run(node, "standby move web").replaceFirst(".* active b - ", "");
 
