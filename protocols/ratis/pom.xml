@@ -12,6 +12,12 @@
   <name>Consort :: Ratis</name>
   <description>Apache Ratis as a protocol</description>
 
+  <properties>
+    <!-- In both tiers, one JVM runs several tests at once, and ends before the optimizing compiler has paid for itself. -->
+    <forkCount>1</forkCount>
+    <test.tuning>-XX:TieredStopAtLevel=1</test.tuning>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.consort</groupId>
