@@ -57,6 +57,11 @@
       <artifactId>consort-etcd</artifactId>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-ratis</artifactId>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <!-- Bundles that a bare framework lacks. -->
     <dependency>
       <groupId>org.apache.felix</groupId>
