@@ -70,7 +70,7 @@ class OwnProtocolTest {
                     .run("shell", "stack set sequencer")
                     .expect(1)
                     .prints("nothing was changed")
-                    .prints("c can't: it has no protocol 'sequencer', only [quorum, ring]");
+                    .prints("c can't: it has no protocol 'sequencer', only [quorum, ratis, ring]");
             load.awaitMore(500);
 
             install(homes.get(2));
