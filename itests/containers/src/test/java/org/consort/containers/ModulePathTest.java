@@ -74,7 +74,12 @@ class ModulePathTest {
                 .resolveAndBind(
                         ModuleFinder.of(jars.toArray(Path[]::new)),
                         ModuleFinder.ofSystem(),
-                        Set.of("org.consort.objects", "org.consort.etcd", "org.consort.junit", "org.consort.testkit"));
+                        Set.of(
+                                "org.consort.objects",
+                                "org.consort.monitoring",
+                                "org.consort.etcd",
+                                "org.consort.junit",
+                                "org.consort.testkit"));
         List<ResolvedModule> ours = all.modules().stream()
                 .filter(each -> each.name().startsWith("org.consort"))
                 .toList();
