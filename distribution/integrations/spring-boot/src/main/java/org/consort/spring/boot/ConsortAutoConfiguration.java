@@ -2,22 +2,16 @@ package org.consort.spring.boot;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.consort.Group;
 import org.consort.Node;
 import org.consort.micrometer.ConsortMetrics;
 import org.consort.shedlock.ConsortLockProvider;
 import org.consort.spring.integration.ConsortLockRegistry;
-import org.springframework.beans.factory.BeanFactoryInitializer;
-import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -27,13 +21,11 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
-import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** Provides a {@link Node}, its {@link Group}, and an adapter for each framework on the class path, unless the application has its own. */
 @AutoConfiguration
-@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 public class ConsortAutoConfiguration {
 
     @Bean
@@ -45,6 +37,14 @@ public class ConsortAutoConfiguration {
     @ConditionalOnMissingBean
     Node consortNode(ConsortProperties properties) {
         return properties.startNode();
+    }
+
+    /** Never lazy, because the other members count on this one. */
+    @Bean
+    @Lazy(false)
+    @ConditionalOnMissingBean
+    Group consortGroup(ConsortProperties properties, Node node) {
+        return properties.join(node);
     }
 
     /** An injected list would lack the groups that are not default candidates. */
@@ -61,46 +61,6 @@ public class ConsortAutoConfiguration {
     @Bean
     static IfLeaderPostProcessor consortIfLeaderPostProcessor(ObjectProvider<Candidates> candidates) {
         return new IfLeaderPostProcessor(candidates);
-    }
-
-    /**
-     * Joining loads many classes, so it runs while Spring creates the other singletons. It can't begin earlier, because the properties may still
-     * change until then.
-     */
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnMissingBean(Group.class)
-    static class DefaultGroup implements BeanFactoryInitializer<ConfigurableListableBeanFactory>, DisposableBean {
-
-        private final FutureTask<Group> join;
-        private final Thread thread;
-
-        DefaultGroup(ConsortProperties properties, Node node) {
-            join = new FutureTask<>(() -> properties.join(node));
-            thread = new Thread(join, "consort-start");
-        }
-
-        @Override
-        public void initialize(ConfigurableListableBeanFactory beans) {
-            // A test may have replaced the group with a mock.
-            if (!beans.containsSingleton("consortGroup")) {
-                thread.start();
-            }
-        }
-
-        /** Never lazy, so that a wrong property stops the start. The parameter makes Spring close the node after the group's users. */
-        @Bean
-        @Lazy(false)
-        Group consortGroup(Node node) throws InterruptedException, ExecutionException {
-            // A servlet filter may need the group before the thread has started. The task runs only once.
-            join.run();
-            return join.get();
-        }
-
-        /** If another bean fails, the node must not close in the middle of the join. */
-        @Override
-        public void destroy() throws InterruptedException {
-            thread.join();
-        }
     }
 
     @Configuration(proxyBeanMethods = false)
