@@ -39,11 +39,27 @@ class RatisContractTest extends ProtocolContract {
 
     @Override
     protected SurvivalPolicy survival() {
-        return RatisContractTest::lacksMajority;
+        return left -> lacksMajority(left) || isChangeHalfReplicated(left);
+    }
+
+    /**
+     * Leader a adds d, and dies when c and d have the joint configuration, and d has the longest log. Then d refuses c, and c refuses b, because
+     * their logs are shorter. Unlike Raft, Ratis lets b refuse d, which is not in its configuration. So nobody is elected; the guide says so.
+     */
+    private static boolean isChangeHalfReplicated(List<SurvivalPolicy.Left> left) {
+        List<String> configurations = left.stream()
+                .map(member -> member.statistics().get("ratis.voters"))
+                .distinct()
+                .toList();
+        List<String> alive = left.stream().map(member -> member.id().toString()).toList();
+        return configurations.size() > 1
+                && configurations.stream()
+                        .anyMatch(each ->
+                                each.contains("|") && !alive.containsAll(Settings.items(each.replace('|', ','))));
     }
 
     /** Raft needs a majority of each half of a configuration. Members may have different ones, and any of them may have the longest log. */
-    static boolean lacksMajority(List<SurvivalPolicy.Left> left) {
+    private static boolean lacksMajority(List<SurvivalPolicy.Left> left) {
         List<String> alive = left.stream().map(member -> member.id().toString()).toList();
         List<List<String>> halves = left.stream()
                 .flatMap(member ->
