@@ -44,7 +44,7 @@ final class RatisAdapter implements ProductAdapter {
         RaftServerConfigKeys.setStorageDir(properties, List.of(location.folder().toFile()));
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, 10_000);
-        // These favour Ratis: no delay between appends, and no elections because of the load.
+        // No delay between appends, and no elections because of the load.
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, TimeDuration.ONE_SECOND.multiply(2));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.ONE_SECOND.multiply(4));

@@ -69,6 +69,7 @@ final class ResultsPage {
               there without fsync, and Aeron Cluster keeps its archive there.
             - **Ratis** writes its log there too. Over gRPC, each message is one request of its asynchronous client, and one
               entry. As a [module of Consort](../guide/existing-engines.md), it gets a block of many messages in each entry.
+              Ratis has many threads for two cores, and we have not tuned it, so these rows don't show its peak.
             - **The bare ring** forwards bytes without ordering them. It is the upper bound for any ring protocol.
             - **JVMs.** Each had 1 GiB of pre-touched heap and used G1. Otherwise the products ran with their defaults,
               except for the options in the last column.
