@@ -37,13 +37,14 @@ final class WriteHistory {
     }
 
     private static final int PRUNE_BATCH_SIZE = 256;
-    private static final int MASK = Limits.HISTORY_COMMITS - 1;
+    private static final int FIRST_SLOTS = 64;
 
-    private final AtomicReferenceArray<@Nullable RowVersion> ring = new AtomicReferenceArray<>(Limits.HISTORY_COMMITS);
+    /** Its length is a power of two, and grows up to {@link Limits#HISTORY_COMMITS}. A reader has to read {@link #next} first. */
+    private volatile AtomicReferenceArray<@Nullable RowVersion> ring = new AtomicReferenceArray<>(FIRST_SLOTS);
     /** The size of each slot's writes. They are old when they are dropped, so counting them again would load all of them from memory. */
-    private final int[] commitBytes = new int[Limits.HISTORY_COMMITS];
+    private int[] commitBytes = new int[FIRST_SLOTS];
     /** The size of the rows that each slot's writes have overwritten or deleted. */
-    private final int[] commitReplacedBytes = new int[Limits.HISTORY_COMMITS];
+    private int[] commitReplacedBytes = new int[FIRST_SLOTS];
 
     private final Set<Pin> pins = ConcurrentHashMap.newKeySet();
     /**
@@ -116,12 +117,39 @@ final class WriteHistory {
     void add(RowVersion commit) {
         if (next - first >= Limits.HISTORY_COMMITS) {
             dropFirst();
+        } else if (next - first == ring.length()) {
+            grow();
         }
         long at = next;
-        ring.set((int) at & MASK, commit);
+        ring.set(slotOf(at), commit);
         next = at + 1;
-        count(commit, (int) at & MASK);
+        count(commit, slotOf(at));
         trim();
+    }
+
+    private void grow() {
+        var larger = new AtomicReferenceArray<@Nullable RowVersion>(2 * ring.length());
+        int[] written = new int[larger.length()];
+        int[] replaced = new int[larger.length()];
+        for (long at = first; at < next; at++) {
+            int to = (int) at & larger.length() - 1;
+            larger.setPlain(to, get(at));
+            written[to] = commitBytes[slotOf(at)];
+            replaced[to] = commitReplacedBytes[slotOf(at)];
+        }
+        commitBytes = written;
+        commitReplacedBytes = replaced;
+        ring = larger;
+    }
+
+    /** Group's thread. */
+    private int slotOf(long at) {
+        return (int) at & commitBytes.length - 1;
+    }
+
+    private @Nullable RowVersion get(long at) {
+        var slots = ring;
+        return slots.get((int) at & slots.length() - 1);
     }
 
     private void count(RowVersion commit, int slot) {
@@ -154,7 +182,7 @@ final class WriteHistory {
 
     private void trim() {
         // Without the first one, so that a huge write does not evict itself before the watches have read it.
-        while (bytes - commitBytes[(int) first & MASK] > limitBytes) {
+        while (bytes - commitBytes[slotOf(first)] > limitBytes) {
             dropFirst();
         }
         forgetRetained(PRUNE_BATCH_SIZE);
@@ -239,7 +267,7 @@ final class WriteHistory {
     RowVersion after(long revision) {
         long end = next;
         long found = indexAfter(revision, end);
-        return found < end ? ring.get((int) found & MASK) : null;
+        return found < end ? get(found) : null;
     }
 
     private long indexAfter(long revision, long end) {
@@ -247,7 +275,7 @@ final class WriteHistory {
         long high = end;
         while (low < high) {
             long middle = low + (high - low) / 2;
-            RowVersion version = ring.get((int) middle & MASK);
+            RowVersion version = get(middle);
             // A write that was dropped during this search precedes the target. Its slot is empty, or has a new write.
             if (version == null || middle < first || version.revision <= revision) {
                 low = middle + 1;
@@ -259,7 +287,7 @@ final class WriteHistory {
     }
 
     private RowVersion slot(long at) {
-        RowVersion version = ring.get((int) at & MASK);
+        RowVersion version = get(at);
         if (version == null) {
             throw new IllegalStateException("the history has a gap at " + at);
         }
@@ -271,11 +299,11 @@ final class WriteHistory {
         floor = Math.max(floor, commit.revision);
         lastCompacted = Math.max(lastCompacted, commit.revision);
         lastDropped = commit.revision;
-        ring.set((int) first & MASK, null);
+        ring.set(slotOf(first), null);
         long at = first;
         first = at + 1;
-        bytes -= commitBytes[(int) at & MASK];
-        replacedBytes -= commitReplacedBytes[(int) at & MASK];
+        bytes -= commitBytes[slotOf(at)];
+        replacedBytes -= commitReplacedBytes[slotOf(at)];
         int rows = 0;
         RowVersion version = commit;
         while (version != null) {
