@@ -109,7 +109,7 @@ final class TcpInboundHandshake extends InboundHandshake<TcpChannel> {
     /** Moves the connection from the listener's event loop to the group's. Nothing is read in between: the peer waits for the response. */
     @Override
     protected void link(TcpChannel group, HandshakeRequest request, Optional<LinkAuthenticator.Accepted> exchange) {
-        channel.config().setAutoRead(false);
+        channel.config().setAutoRead(false).setAllocator(accepted.context().memory());
         channel.pipeline().remove(Events.class);
         if (channel.pipeline().get(LingeringClose.class) != null) {
             channel.pipeline().remove(LingeringClose.class);
