@@ -27,9 +27,8 @@ record SandboxMember(String name, Path home) {
     /** The members share one machine. With G1's defaults, each would grow to 2 GB under load, and copy recent writes again and again. */
     private static final String SMALL_HEAP = "-XX:MaxNewSize=128m -XX:GCTimeRatio=3 -XX:MaxTenuringThreshold=1";
 
-    /** Their compilers share its cores, too. Compiling earlier and inlining less halves the time until they are fast. */
-    private static final String FAST_WARMUP =
-            "-XX:CompileThresholdScaling=1 -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000";
+    /** Their compilers share its cores, too, so they have to begin early. */
+    private static final String FAST_WARMUP = "-XX:CompileThresholdScaling=1";
 
     static final String GROUP = "main";
     static final String GROUP_FILE = "org.consort.group-" + GROUP;
