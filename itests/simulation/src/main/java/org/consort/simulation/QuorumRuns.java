@@ -66,6 +66,10 @@ public enum QuorumRuns implements Runs {
     REPLACED_DURABLE(Levels.DURABLE, seed -> BundleUpdateSchedules.in(DurableSchedules.of(seed))),
     /** Quorum machines that are asked for reads. */
     READS(Levels.BARE, seed -> Runs.reading(schedule(seed))),
+    /** Quorum machines with so few requests that they are often quiescent. */
+    SPARSE(Levels.BARE, seed -> sparse(schedule(seed))),
+    /** The same with whole nodes, whose logs are on disk. */
+    DURABLE_SPARSE(Levels.DURABLE, seed -> sparse(DurableSchedules.of(seed))),
     /** Whole nodes that read, while they go from one protocol to the other and other faults occur. */
     READERS(Levels.PROTOCOLS, seed -> Runs.reading(changingProtocols(seed))),
     /** Whole nodes on either protocol whose operators use force, most of them only where it is justified. */
@@ -201,6 +205,20 @@ public enum QuorumRuns implements Runs {
 
     private static Schedule schedule(long seed) {
         return drawn(seed).settings(settings(new SeededRandom(seed + 1)));
+    }
+
+    private static Schedule sparse(Schedule busy) {
+        long restMillis = 1_000;
+        long gapMicros = 800_000L * busy.members();
+        return busy.load(new Schedule.Load(
+                        busy.load().millis() + 2 * restMillis,
+                        gapMicros,
+                        busy.load().bytes(),
+                        1,
+                        gapMicros))
+                .faults(busy.faults().stream()
+                        .map(timed -> Schedule.at(timed.atMillis() + restMillis, timed.fault()))
+                        .toArray(Schedule.Timed[]::new));
     }
 
     private static Schedule changingProtocols(long seed) {

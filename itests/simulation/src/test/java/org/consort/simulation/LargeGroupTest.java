@@ -10,6 +10,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.consort.Delivery;
+import org.consort.MemberId;
 import org.consort.View;
 import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bare protocols with up to 64 members. */
 class LargeGroupTest {
@@ -87,6 +89,61 @@ class LargeGroupTest {
         sim.result().orThrow("LargeGroupTest");
     }
 
+    /** The youngest member has the only client, and is the last that would start an election. */
+    @ParameterizedTest
+    @CsvSource({
+        "ring, 3, PAUSE",
+        "ring, 32, MUTE",
+        "quorum, 3, PAUSE",
+        "quorum, 3, DEAF",
+        "quorum, 5, MUTE",
+        "quorum, 64, PARTITION"
+    })
+    void an_idle_protocol_sends_nothing_and_still_replaces_its_leader_in_400_ms(
+            String type, int size, Failure failure) {
+        ProtocolSim sim = started(type, size);
+        run(sim, 1_000, () -> false);
+        long before = frames(sim);
+        run(sim, 60_000, () -> false);
+        assertEquals(before, frames(sim));
+
+        List<String> others = names(size).skip(1).toList();
+        failure.of("a", others, 10_000).forEach(sim::inject);
+
+        assertDelivers(sim, others, 400);
+        sim.result().orThrow("LargeGroupTest");
+    }
+
+    @Test
+    void a_quiescent_leader_that_has_stepped_down_wakes_the_others() {
+        ProtocolSim sim = started("quorum", 5);
+        run(sim, 1_000, () -> false);
+        sim.inject(new Fault.Pause("b", 10_000));
+
+        sim.call("a", machine -> machine.diskFails("planted", sim.clock().nowNanos()));
+
+        assertTrue(run(
+                sim, 400, () -> "leader".equals(sim.machine("c").statistics().get("quorum.role"))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_follower_that_has_lost_its_quiescent_leader_does_not_depose_it(boolean hasClient) {
+        ProtocolSim sim = started("quorum", 3);
+        run(sim, 1_000, () -> false);
+        Failure.PARTITION.of("c", List.of("a"), 10_000).forEach(sim::inject);
+
+        if (hasClient) {
+            sim.submit("c", Delivery.ATOMIC);
+        } else {
+            MemberId leader = sim.view("c").orElseThrow().oldest().id();
+            sim.call("c", machine -> machine.suspect(leader, true, sim.clock().nowNanos()));
+        }
+        run(sim, 2_000, () -> false);
+
+        assertEquals("leader", sim.machine("a").statistics().get("quorum.role"));
+    }
+
     @Test
     void a_view_change_does_not_wait_for_a_broken_link_that_the_ring_does_not_use() {
         ProtocolSim sim = started("ring", 16);
@@ -117,7 +174,7 @@ class LargeGroupTest {
     }
 
     private static void assertDelivers(ProtocolSim sim, List<String> members, long millis) {
-        SubmissionTag tag = sim.submit("g", Delivery.ATOMIC);
+        SubmissionTag tag = sim.submit(members.get(members.size() - 1), Delivery.ATOMIC);
         long began = sim.clock().nowNanos();
         run(
                 sim,

@@ -21,6 +21,12 @@ class QuorumSeedsTest {
         seeds.forEach(QuorumRuns.PROTOCOLS::pass);
     }
 
+    @FixedSeeds(40)
+    void groups_that_are_often_quiescent_pass_fixed_seeds(Seeds.Chunk seeds) {
+        seeds.forEach(QuorumRuns.SPARSE::pass);
+        seeds.forEach(QuorumRuns.DURABLE_SPARSE::pass);
+    }
+
     /** A voter died while another one, which the group could not spare, wanted to leave. */
     @Test
     void the_dead_are_removed_though_somebody_can_not_be_let_go() {

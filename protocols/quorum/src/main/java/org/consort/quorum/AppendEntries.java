@@ -15,6 +15,7 @@ import org.consort.spi.protocol.Block;
  * @param held the last position that all members hold: entries up to it need not be kept
  * @param round the heartbeat round, which the answer repeats
  * @param stuck whether the leader can't commit
+ * @param quiescent whether the leader sends no more heartbeats after this one
  * @param sentNanos when it was sent, by the leader's clock
  * @param unansweredNanos for how long the leader has waited for the answers of a quorum
  * @param terms the terms of the entries
@@ -28,6 +29,7 @@ record AppendEntries(
         long held,
         long round,
         boolean stuck,
+        boolean quiescent,
         long sentNanos,
         long unansweredNanos,
         long[] terms,
@@ -45,7 +47,14 @@ record AppendEntries(
      * @param whole true if blocks are sent completely even to their origins, which do not have them any more
      */
     record Marks(
-            long committed, long held, long round, boolean stuck, boolean whole, long nowNanos, long unansweredNanos) {}
+            long committed,
+            long held,
+            long round,
+            boolean stuck,
+            boolean quiescent,
+            boolean whole,
+            long nowNanos,
+            long unansweredNanos) {}
 
     /** Writes the next entries for a member, as many as fit. Returns how many. */
     static int write(Frame frame, RaftLog log, Progress to, Marks marks) {
@@ -53,7 +62,8 @@ record AppendEntries(
         long before = to.next() - 1;
         frame.putLong(before).putLong(log.termAt(before));
         frame.putLong(marks.committed()).putLong(marks.held()).putLong(marks.round());
-        frame.putByte(marks.stuck() ? 1 : 0).putLong(marks.nowNanos()).putLong(marks.unansweredNanos());
+        frame.putByte(marks.stuck() ? 1 : 0).putByte(marks.quiescent() ? 1 : 0);
+        frame.putLong(marks.nowNanos()).putLong(marks.unansweredNanos());
         int countAt = frame.fieldPosition();
         frame.putInt(0);
         int header = frame.length();
@@ -78,6 +88,7 @@ record AppendEntries(
         long held = in.getCounter();
         long round = in.getCounter();
         boolean stuck = in.getFlag();
+        boolean quiescent = in.getFlag();
         long sentNanos = in.getLong();
         long unansweredNanos = Math.min(in.getCounter(), UNANSWERED_LIMIT_NANOS);
         int count = in.count(ENTRIES_LIMIT, MessageKind.MIN_ENTRY_BYTES);
@@ -93,7 +104,17 @@ record AppendEntries(
         }
         in.atEnd();
         return new AppendEntries(
-                before, beforeTerm, committed, held, round, stuck, sentNanos, unansweredNanos, terms, contents);
+                before,
+                beforeTerm,
+                committed,
+                held,
+                round,
+                stuck,
+                quiescent,
+                sentNanos,
+                unansweredNanos,
+                terms,
+                contents);
     }
 
     /** A block of this member. A committed one may be released already, and is not needed any more. */

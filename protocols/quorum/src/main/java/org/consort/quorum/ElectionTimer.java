@@ -2,6 +2,7 @@ package org.consort.quorum;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.consort.MemberId;
 import org.consort.spi.protocol.Block;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ final class ElectionTimer {
     private @Nullable MemberId leader;
     private boolean running;
     private boolean expired;
+    private boolean suspended;
     private long lastContactNanos;
     private long checkNanos;
     private long lastTransmissionNanos;
@@ -76,7 +78,8 @@ final class ElectionTimer {
             checkNanos = nowNanos + timeoutNanos / 2;
         }
         boolean inTime = nowNanos - lastContactNanos < timeoutNanos;
-        running |= inTime;
+        running |= inTime || suspended;
+        suspended = false;
         expired &= !inTime;
         return inTime;
     }
@@ -129,6 +132,18 @@ final class ElectionTimer {
 
     void stop() {
         running = false;
+        suspended = false;
+    }
+
+    /** The leader is silent on purpose, until its next frame or {@link #resume}. */
+    void suspend() {
+        suspended = running;
+        running = false;
+    }
+
+    /** Restarts a suspended timer. Returns false if it was not suspended. */
+    boolean resume(long nowNanos) {
+        return suspended && onLeaderContact(Objects.requireNonNull(leader), 0, nowNanos);
     }
 
     long nextDeadlineNanos() {

@@ -36,6 +36,7 @@ final class FrameHandler {
             }
             return;
         }
+
         switch (kind) {
             case MessageKind.APPEND -> append(from, of, in, nowNanos);
             case MessageKind.APPENDED -> appended(from, of, in);
@@ -53,7 +54,11 @@ final class FrameHandler {
             case MessageKind.READ -> read(from, of, in);
             case MessageKind.READABLE -> readable(in);
             case MessageKind.SKIP -> skip(from, of, in, nowNanos);
+            case MessageKind.WAKE -> in.atEnd();
             default -> throw new MalformedException("unknown frame kind: " + kind);
+        }
+        if (kind != MessageKind.APPEND && kind != MessageKind.APPENDED) {
+            machine.wake(nowNanos);
         }
     }
 
@@ -68,6 +73,9 @@ final class FrameHandler {
             context.sender().refused(from, machine.follower.held());
         } else if (follow(from, of, frame.unansweredNanos(), nowNanos)) {
             machine.follower.appendEntries(from, frame);
+            if (frame.quiescent()) {
+                machine.quiesce();
+            }
         }
     }
 
@@ -122,6 +130,8 @@ final class FrameHandler {
         long lastTerm = in.getCounter();
         boolean leaderIsDead = in.getFlag();
         in.atEnd();
+        // A quiescent leader was not silent, so it gets the chance to answer.
+        machine.wake(nowNanos);
         machine.election.onVoteRequest(
                 from, new LeaderElection.VoteRequest(of, !real, last, lastTerm, leaderIsDead), nowNanos);
     }

@@ -15,6 +15,9 @@ final class Leader implements VotePredicate {
     /** Exclusion costs more than an election, so a silent member gets this much more than its response timeout. */
     private static final int GRACE_BEATS = 2;
 
+    /** The group becomes quiescent after this many heartbeats between which nothing has happened. */
+    private static final int IDLE_BEATS = 4;
+
     private final RaftContext context;
     private final RaftLog log;
     private final PendingBlocks pending;
@@ -27,6 +30,8 @@ final class Leader implements VotePredicate {
     private long configAt = Long.MIN_VALUE;
     private long threshold;
     private long round;
+    private long seenEvents;
+    private int idleBeats;
     private boolean closed;
     private boolean hasRefusedBlocks;
     /** How many entries had to be sent again in this term. */
@@ -296,10 +301,15 @@ final class Leader implements VotePredicate {
             heartbeats.answered();
         }
         boolean isAnswered = heartbeats.isAnswered();
-        if (!heartbeats.next(nowNanos)) {
+        if (seenEvents != events()) {
+            wake();
+        }
+        if (isQuiescent() || !heartbeats.next(nowNanos)) {
             return;
         }
+        idleBeats = isSettled() ? idleBeats + 1 : 0;
         round++;
+        seenEvents = events();
         dropRemovedMembers(nowNanos);
         for (Progress other : targets) {
             other.requestResponse();
@@ -310,8 +320,37 @@ final class Leader implements VotePredicate {
         reportStuckFollowers(isAnswered);
     }
 
+    /** Sends heartbeats again, or keeps sending them. */
+    void wake() {
+        idleBeats = 0;
+    }
+
+    /** Grows with each entry, read, change of a link and change of a member's status. */
+    private long events() {
+        return log.last() + round + context.status().changes();
+    }
+
+    /** True if the last heartbeat has announced quiescence, and all members have answered it. */
+    private boolean isQuiescent() {
+        return idleBeats >= IDLE_BEATS && isSettled();
+    }
+
+    /** True if all members have the whole log and have answered the last heartbeat, and no step of this leader waits for a timeout. */
+    private boolean isSettled() {
+        for (Progress other : targets) {
+            if (other.round() < round
+                    || other.matched() < log.last()
+                    || !log.view().contains(other.id())) {
+                return false;
+            }
+        }
+        return delivery.kept() == log.last()
+                && !context.resumed()
+                && !context.status().isLeaving(context.self());
+    }
+
     long nextDeadlineNanos() {
-        return targets.isEmpty() ? Long.MAX_VALUE : heartbeats.nextDeadlineNanos();
+        return targets.isEmpty() || isQuiescent() ? Long.MAX_VALUE : heartbeats.nextDeadlineNanos();
     }
 
     /** Sends all members the entries that they lack. */
@@ -321,6 +360,7 @@ final class Leader implements VotePredicate {
                 heldByAll(),
                 round,
                 stuck,
+                idleBeats >= IDLE_BEATS && seenEvents == events(),
                 context.resumed(),
                 nowNanos,
                 heartbeats.unansweredNanos(nowNanos));

@@ -37,6 +37,9 @@ final class MessageKind {
     /** From the leader: nobody has the entries that you lack, so continue after them as a witness. */
     static final int SKIP = 16;
 
+    /** To all, or to the leader: a member needs the leader of this quiescent group. */
+    static final int WAKE = 17;
+
     static final int ENTRY_NO_OP = 0;
     static final int ENTRY_BLOCK = 1;
     static final int ENTRY_OWN = 2;

@@ -45,6 +45,10 @@ final class RaftMachine {
     private @Nullable Leader leader;
     private @Nullable MembershipChange changes;
     private boolean leaving;
+
+    /** Whether other members may still be quiescent. The leader may have woken only some of them before it failed. */
+    private boolean owesWake;
+
     private long leaveDueNanos = Long.MIN_VALUE;
     private long readDueNanos = Long.MAX_VALUE;
 
@@ -177,6 +181,9 @@ final class RaftMachine {
         if (term.isLeading()) {
             status.joins(joiner, nowNanos);
         } else if (heard != null) {
+            if (owesWake) {
+                wakeAll(nowNanos);
+            }
             context.sender().admit(heard, joiner);
         }
     }
@@ -246,6 +253,11 @@ final class RaftMachine {
         if (context.host().isOut()) {
             return;
         }
+        if (owesWake && needsLeader()) {
+            wakeAll(nowNanos);
+        } else if (!term.hasLeader()) {
+            timer.resume(nowNanos);
+        }
         election.tick(nowNanos);
         updateRole(nowNanos);
         Leader now = leader;
@@ -264,6 +276,39 @@ final class RaftMachine {
             retryReads(nowNanos);
             stall.update(follower.leaderIsStuck(), obstacle(), nowNanos);
             compact();
+        }
+    }
+
+    /** The leader has nothing to send, and stops its heartbeats. */
+    void quiesce() {
+        timer.suspend();
+        owesWake = true;
+    }
+
+    /** Ends quiescence: the leader sends heartbeats again, and a follower expects them. */
+    void wake(long nowNanos) {
+        if (leader != null) {
+            leader.wake();
+        } else if (timer.resume(nowNanos) && term.hasLeader()) {
+            context.sender().plain(term.leader().orElseThrow(), MessageKind.WAKE);
+        }
+    }
+
+    private boolean needsLeader() {
+        return pendingBlocks.bytes() > 0
+                || !reads.isEmpty()
+                || leaving
+                || !durable.failureReason().isEmpty();
+    }
+
+    /** All voters have to watch the leader, because this member may not be the one that can replace it first. */
+    private void wakeAll(long nowNanos) {
+        owesWake = false;
+        timer.resume(nowNanos);
+        for (Voter voter : log.config().all()) {
+            if (voter.ordinal() != context.ordinal()) {
+                context.sender().plain(voter.id(), MessageKind.WAKE);
+            }
         }
     }
 
@@ -375,6 +420,7 @@ final class RaftMachine {
         if (now != null && (!term.isLeading() || now.term() != term.number())) {
             leader = null;
             changes = null;
+            owesWake = true;
             reads.forgetOthers();
             follower.forget();
             election.shortenTimeout(nowNanos);

@@ -172,6 +172,7 @@ class DurableTest {
                 .putLong(0)
                 .putLong(1)
                 .putByte(0)
+                .putByte(0)
                 .putLong(0)
                 .putLong(0)
                 .putInt(1);
