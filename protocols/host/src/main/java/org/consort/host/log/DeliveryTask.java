@@ -2,7 +2,6 @@ package org.consort.host.log;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,10 +32,11 @@ public final class DeliveryTask implements Runnable {
     private final boolean inLog;
 
     private List<GroupListener> listeners = List.of();
-    private byte[] copy = new byte[0];
+    private ByteBuffer copy = StateMachine.NOTHING;
     private int copiedFrom;
     private int[] messages = new int[0];
     private int messageCount;
+
     private byte @Nullable [] large;
     private int largeAt;
     private boolean largeOnce;
@@ -86,17 +86,17 @@ public final class DeliveryTask implements Runnable {
     public void message(Block block, List<GroupListener> to, int position, int offset) {
         if (listeners.isEmpty()) {
             listeners = to;
-            copy = new byte[block.length()];
+            byte[] bytes = new byte[block.length()];
             copiedFrom = block.offset();
-            block.slab().bytes().get(block.offset(), copy);
-            messages = new int[3 * Math.min(block.entries(), 64)];
+            block.slab().bytes().get(copiedFrom, bytes);
+            copy = ByteBuffer.wrap(bytes);
+            messages = new int[3 * block.entries()];
         }
-        if (messageCount + 3 > messages.length) {
-            messages = Arrays.copyOf(messages, messages.length * 2);
-        }
+
         messages[messageCount++] = position;
         messages[messageCount++] = offset + Entries.HEADER - copiedFrom;
         int length = Entries.length(block.slab().bytes(), offset);
+
         // A negative length means that an id precedes the message.
         messages[messageCount++] =
                 Entries.target(block.slab().bytes(), offset) == Entries.ONCE_TARGET ? -length : length;
@@ -118,14 +118,14 @@ public final class DeliveryTask implements Runnable {
     /** Bytes of memory that it holds. */
     public long heldBytes() {
         byte[] whole = large;
-        return copy.length + (whole == null ? 0 : whole.length) + 64L * futures.length;
+        return copy.capacity() + (whole == null ? 0 : whole.length) + 64L * futures.length;
     }
 
     @Override
     public void run() {
         for (int i = 0; i < messageCount; i += 3) {
             int length = messages[i + 2];
-            deliverMessage(messages[i], ByteBuffer.wrap(copy, messages[i + 1], Math.abs(length)), length < 0);
+            deliverMessage(messages[i], copy.slice(messages[i + 1], Math.abs(length)), length < 0);
         }
         byte[] whole = large;
         if (whole != null) {
@@ -151,10 +151,9 @@ public final class DeliveryTask implements Runnable {
 
     private void deliverMessage(int position, ByteBuffer payload, boolean once) {
         Optional<String> id = once ? Optional.of(id(payload)) : Optional.empty();
-        Message message =
-                new Message(sender, level, receipt(position), payload.slice().asReadOnlyBuffer(), id);
-        for (GroupListener listener : listeners) {
-            Listeners.call(listener, l -> l.onMessage(message));
+        Message message = new Message(sender, level, receipt(position), once ? payload.slice() : payload, id);
+        for (int i = 0; i < listeners.size(); i++) {
+            Listeners.deliver(listeners.get(i), message);
         }
     }
 

@@ -435,6 +435,6 @@ public final class LogApplier {
     }
 
     private long number() {
-        return view.map(View::number).orElse(0L);
+        return view.isPresent() ? view.get().number() : 0;
     }
 }

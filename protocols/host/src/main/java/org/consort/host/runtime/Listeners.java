@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.consort.Group;
 import org.consort.GroupListener;
+import org.consort.Message;
 import org.consort.Registration;
 import org.consort.View;
 import org.slf4j.Logger;
@@ -100,7 +101,20 @@ public final class Listeners {
         try {
             call.accept(listener);
         } catch (Throwable e) {
-            LOG.error("CONSORT-H102 a group listener failed; the group continues", e);
+            failed(e);
         }
+    }
+
+    /** Like {@link #call}, for a message. It allocates nothing. */
+    public static void deliver(GroupListener listener, Message message) {
+        try {
+            listener.onMessage(message);
+        } catch (Throwable e) {
+            failed(e);
+        }
+    }
+
+    private static void failed(Throwable e) {
+        LOG.error("CONSORT-H102 a group listener failed; the group continues", e);
     }
 }

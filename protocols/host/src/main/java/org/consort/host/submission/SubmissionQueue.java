@@ -39,7 +39,7 @@ public final class SubmissionQueue {
     private Outcome.@Nullable NotExecuted<?> refusal;
     private boolean acceptsTallies;
     private boolean woken;
-    private volatile long waiting;
+    private volatile boolean hasWaiting;
     private long largeBytes;
     private long busy;
     private @Nullable Slab takenLast;
@@ -262,7 +262,7 @@ public final class SubmissionQueue {
             if (block == null) {
                 return Optional.empty();
             }
-            countWaiting();
+            hasWaiting = countWaiting() > 0;
             takenLast = taken.last() ? block.slab() : null;
             return Optional.of(block);
         } finally {
@@ -395,8 +395,7 @@ public final class SubmissionQueue {
     public long waitingEntries() {
         lock.lock();
         try {
-            countWaiting();
-            return waiting;
+            return countWaiting();
         } finally {
             lock.unlock();
         }
@@ -417,12 +416,12 @@ public final class SubmissionQueue {
         return oldest == 0 ? 0 : clock.getAsLong() - oldest;
     }
 
-    private void countWaiting() {
+    private long countWaiting() {
         long sum = 0;
         for (BlockBuilder builder : levels) {
             sum += builder.waitingEntries();
         }
-        waiting = sum;
+        return sum;
     }
 
     /** Bytes of memory in use, from submission to delivery. */
@@ -447,11 +446,14 @@ public final class SubmissionQueue {
 
     /** Whether any submission is queued. Does not take the lock. Group's thread. */
     public boolean hasWaiting() {
-        return waiting > 0;
+        return hasWaiting;
     }
 
     private boolean wakeOnce() {
-        countWaiting();
+        // A volatile write would wait until the payload has reached the cache.
+        if (!hasWaiting) {
+            hasWaiting = true;
+        }
         boolean wakeNow = !woken;
         woken = true;
         return wakeNow;
