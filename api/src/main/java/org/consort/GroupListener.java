@@ -1,8 +1,11 @@
 package org.consort;
 
 /**
- * Receives the events of a group. Each group has one callback thread, named {@code consort-GROUP-callbacks}. That thread makes all calls,
- * one at a time, in log order. A slow listener delays later callbacks, but never heartbeats or views. When too many callbacks are queued,
+ * Receives the events of a group. The group's callback thread, named {@code consort-GROUP-callbacks}, makes all calls, one at a
+ * time, in log order. The group borrows that thread from a pool while it has callbacks. So each call sees the effects of the earlier ones, but
+ * must not rely on their thread-local variables.
+ *
+ * <p>A slow listener delays later callbacks, but never heartbeats or views. When too many callbacks are queued,
  * submissions fail with {@code BUSY} until the listener has caught up. If a listener makes no progress at all, its node leaves the
  * group. A listener must not wait for a future of the group or its models; see {@link Group}.
  */

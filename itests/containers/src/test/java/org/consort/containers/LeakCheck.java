@@ -48,8 +48,11 @@ final class LeakCheck {
         return loaders.stream().filter(loader -> loader.get() != null).count();
     }
 
+    /** Without the threads that groups borrow, which come and go with the load. */
     private static long threads() {
-        return Thread.getAllStackTraces().size();
+        return names().stream()
+                .filter(name -> !name.matches("consort-.*-(callbacks|transfer|records|storage)"))
+                .count();
     }
 
     private static long files() throws IOException {

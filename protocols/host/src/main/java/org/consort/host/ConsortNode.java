@@ -169,16 +169,16 @@ public final class ConsortNode implements Node {
     private GroupContext context(Request request, NodeMemory.GroupMemory part) {
         String group = request.group().name();
         HostSettings.Bounds bounds = request.checked().bounds();
-        String prefix = "consort-" + group;
+
         GroupExecutors executors = new GroupExecutors(
                 new Callbacks(
                         group,
-                        environment.executor(prefix + "-callbacks"),
+                        environment.executor(group, "callbacks"),
                         () -> bounds.callbacks().bytes(part)),
-                environment.executor(prefix + "-transfer"),
-                environment.executor(prefix + "-records"),
-                environment.pool(prefix + "-worker", bounds.workers()),
-                environment.executor(prefix + "-storage"));
+                environment.executor(group, "transfer"),
+                environment.executor(group, "records"),
+                environment.pool("consort-" + group + "-worker", bounds.workers()),
+                environment.executor(group, "storage"));
         GroupSettings asked = request.group();
         ProtocolStack stack = new ProtocolStack(
                 asked.protocol(),

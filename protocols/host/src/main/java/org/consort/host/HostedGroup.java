@@ -129,17 +129,19 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     void begin() {
         host.modules()
                 .protocol(host.requestedSettings().protocol())
-                .ifPresent(factory -> JvmWarmup.load(factory, host.environment()));
+                .ifPresent(factory -> JvmWarmup.start(factory, host.environment()));
         if (JoinReminder.isNeeded()) {
             new JoinReminder(this, host.environment(), System.err).begin();
         }
-        var unused = status.joined().thenRun(() -> JvmWarmup.of(host.modules(), host.environment()));
 
+        var unused = status.joined().thenRun(() -> JvmWarmup.startAll(host.modules(), host.environment()));
         openMember(List.of());
     }
 
     private void checkForHang(LocalMember member, HangDetector detector) {
-        host.environment().after(HangDetector.INTERVAL_NANOS, () -> {
+        // Rounded, so that the checks of many groups wake the thread together.
+        long earlyNanos = Math.floorMod(member.context().now(), HangDetector.INTERVAL_NANOS / 8);
+        host.environment().after(HangDetector.INTERVAL_NANOS - earlyNanos, () -> {
             if (local == member) {
                 detector.check(member.context().guard(), member::threadStack, member::abandonThread);
                 checkForHang(member, detector);

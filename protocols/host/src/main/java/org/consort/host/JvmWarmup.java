@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
@@ -47,25 +47,11 @@ final class JvmWarmup {
 
     private static final Logger LOG = LoggerFactory.getLogger(JvmWarmup.class);
 
-    /** Enough time for a group to form, if it can. */
-    private static final long IDLE_MILLIS = 1_000;
-
-    /** The first run takes longer, since a group may need the code soon. */
-    private static final long FIRST_NANOS = 200_000_000;
-
-    private static final long INTERVAL_NANOS = 20_000_000;
-
-    /**
-     * A JVM compiles code fully after it has run for about ten seconds, and drops the branches that it never saw taken.
-     * So the warm-up is repeated throughout that time.
-     */
-    private static final int TIMES = 20;
-
-    /** How often each protocol was warmed up in this JVM: the compiled code is the same for all groups. */
-    private static final ClassValue<AtomicInteger> RUNS = new ClassValue<>() {
+    /** Whether a protocol was warmed up in this JVM. Its code is the same for all groups. */
+    private static final ClassValue<AtomicBoolean> STARTED = new ClassValue<>() {
         @Override
-        protected AtomicInteger computeValue(Class<?> factory) {
-            return new AtomicInteger();
+        protected AtomicBoolean computeValue(Class<?> factory) {
+            return new AtomicBoolean();
         }
     };
 
@@ -99,64 +85,35 @@ final class JvmWarmup {
         }
     }
 
-    /**
-     * Loads the classes of a protocol while a node looks for its group. Otherwise a joiner would be in the view for some 15 ms before it can act as a
-     * member.
-     */
-    static void load(ProtocolFactory factory, Environment environment) {
-        environment.runWhenIdle(0, () -> {
-            try {
-                if (factory.isDeterministic()
-                        && RUNS.get(InstalledProtocol.unwrap(factory).getClass())
-                                        .get()
-                                == 0) {
-                    new JvmWarmup(factory).run();
-                }
-            } catch (RuntimeException | LinkageError e) {
-                failed(factory, e);
-            }
-        });
-    }
-
-    /** Warms up all installed protocols from time to time, until their code is compiled. */
-    static void of(GroupModules modules, Environment environment) {
-        environment.runWhenIdle(IDLE_MILLIS, () -> {
-            FlightRecorder.load();
-            PeerLoss.load();
-            boolean again = false;
-            for (String type : modules.protocolTypes()) {
-                if (!modules.isAway(type)) {
-                    again |= modules.protocol(type).map(JvmWarmup::of).orElse(false);
-                }
-            }
-            if (again) {
-                of(modules, environment);
-            }
-        });
-    }
-
-    /** Warms up a protocol for a moment. Returns false if that was done often enough. A failure here only costs time later. */
-    static boolean of(ProtocolFactory factory) {
-        int runs = RUNS.get(InstalledProtocol.unwrap(factory).getClass()).getAndIncrement();
-        if (runs >= TIMES || !factory.isDeterministic()) {
-            return false;
+    /** Warms up a protocol on another thread, once in each JVM. More runs would keep the JIT compiler from the code that the application needs. */
+    static void start(ProtocolFactory factory, Environment environment) {
+        if (!STARTED.get(InstalledProtocol.unwrap(factory).getClass()).getAndSet(true)) {
+            environment.runWhenIdle(0, () -> tryRun(factory));
         }
-        long end = System.nanoTime() + (runs == 0 ? FIRST_NANOS : INTERVAL_NANOS);
+    }
+
+    /** Warms up the other installed protocols, to which a group may change, when the application has had a second to start. */
+    static void startAll(GroupModules modules, Environment environment) {
+        environment.runWhenIdle(
+                1_000,
+                () -> modules.protocolTypes().stream()
+                        .filter(type -> !modules.isAway(type))
+                        .flatMap(type -> modules.protocol(type).stream())
+                        .forEach(factory -> start(factory, environment)));
+    }
+
+    /** A failure only costs time later. A bundle that is updated meanwhile causes a {@link LinkageError}. */
+    static void tryRun(ProtocolFactory factory) {
         try {
-            while (System.nanoTime() < end) {
+
+            if (factory.isDeterministic()) {
                 new JvmWarmup(factory).run();
             }
-            return true;
+            PeerLoss.load();
+            FlightRecorder.load();
         } catch (RuntimeException | LinkageError e) {
-            failed(factory, e);
-            return false;
+            LOG.debug("protocol={} can't be warmed up", factory.type(), e);
         }
-    }
-
-    /** A {@link LinkageError} is to be expected: a bundle that is updated during its warm-up can't load its classes any more. */
-    private static void failed(ProtocolFactory factory, Throwable why) {
-        RUNS.get(InstalledProtocol.unwrap(factory).getClass()).set(TIMES);
-        LOG.debug("protocol={} can't be warmed up", factory.type(), why);
     }
 
     /** Runs the scenario once. */

@@ -144,12 +144,13 @@ class GroupIdentityTest {
         cluster.network.await("both entries", () -> cluster.history("b").entries.equals(List.of("before", "after")));
     }
 
-    @Test
-    void members_dial_a_seed_whose_links_have_outlived_it() {
+    @ParameterizedTest
+    @ValueSource(ints = {20_000, 20_100, 20_200, 20_300})
+    void members_dial_a_seed_whose_links_have_outlived_it(int idleMillis) {
         TestCluster cluster = new TestCluster("a");
         cluster.settings = cluster.settings.with("suspicion.timeout.ms", "10000");
         cluster.startAll("a", "b", "c");
-        cluster.network.run(20_000);
+        cluster.network.run(idleMillis);
         cluster.transport("a").pause();
         cluster.network.transports.remove("at-a");
 

@@ -1,7 +1,7 @@
 package org.consort.host;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -22,14 +22,14 @@ class JvmWarmupTest {
 
     @Test
     void a_protocol_that_fails_in_it_does_no_harm() {
-        assertFalse(JvmWarmup.of(new ObservedSequencer("broken", (self, context) -> {
+        assertDoesNotThrow(() -> JvmWarmup.tryRun(new ObservedSequencer("broken", (self, context) -> {
             throw new IllegalStateException("planted");
         })));
     }
 
     @Test
     void a_protocol_whose_bundle_is_updated_in_it_does_no_harm() {
-        assertFalse(JvmWarmup.of(new ObservedSequencer("broken", (self, context) -> {
+        assertDoesNotThrow(() -> JvmWarmup.tryRun(new ObservedSequencer("broken", (self, context) -> {
             throw new NoClassDefFoundError("planted");
         })));
     }

@@ -74,6 +74,7 @@ public final class Sequencer implements Protocol {
     private final SequencerView sequencerView;
     private final Map<Integer, Long> lastOf = new TreeMap<>();
     private final Map<MemberId, Long> synced = new LinkedHashMap<>();
+    private final Map<MemberId, Long> askedToSync = new LinkedHashMap<>();
     private final ArrayDeque<Runnable> later = new ArrayDeque<>();
     private final Map<MemberId, ArrayDeque<ByteWriter>> unsent = new LinkedHashMap<>();
     private @Nullable View view;
@@ -270,6 +271,7 @@ public final class Sequencer implements Protocol {
 
     /** Changes the view if this member leads and there is a reason. */
     private void change() {
+        answerSync();
         if (over() || !leads() || syncing || !sequencerView.differsFrom(view())) {
             return;
         }
@@ -287,8 +289,14 @@ public final class Sequencer implements Protocol {
 
     private void sync(MemberId from, ByteReader in) {
         in.getByte();
-        long theirs = in.getLong();
-        if (!from.equals(sequencerView.leader(view()))) {
+        askedToSync.put(from, in.getLong());
+    }
+
+    /** A new sequencer may ask before this member suspects the old one. */
+    private void answerSync() {
+        MemberId from = sequencerView.leader(view());
+        Long theirs = askedToSync.remove(from);
+        if (theirs == null) {
             return;
         }
         ByteWriter answer = new ByteWriter().putByte(SYNCED).putLong(nextIndex);

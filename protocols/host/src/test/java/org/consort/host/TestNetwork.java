@@ -59,6 +59,9 @@ final class TestNetwork {
 
     long latencyNanos = MILLI / 10;
 
+    /** How many frames all nodes have offered. */
+    long frames;
+
     private long nowNanos = 1_000;
     private long order;
 
@@ -178,7 +181,11 @@ final class TestNetwork {
         }
 
         @Override
-        public TaskExecutor executor(String name) {
+        public TaskExecutor executor(String group, String role) {
+            return executor("consort-" + group + "-" + role);
+        }
+
+        private TaskExecutor executor(String name) {
             return new TaskExecutor() {
                 @Override
                 public boolean offer(Runnable task) {

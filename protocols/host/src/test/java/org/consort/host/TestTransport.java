@@ -296,6 +296,7 @@ final class TestTransport implements Transport {
 
         @Override
         public Offer offer(MemberId to, Frame frame) {
+            network.frames++;
             if (!open) {
                 return Offer.CLOSED;
             }

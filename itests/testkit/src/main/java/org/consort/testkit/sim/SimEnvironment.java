@@ -33,7 +33,8 @@ final class SimEnvironment implements Environment {
     }
 
     @Override
-    public TaskExecutor executor(String name) {
+    public TaskExecutor executor(String group, String role) {
+        String name = "consort-" + group + "-" + role;
         return pool(name, 1);
     }
 

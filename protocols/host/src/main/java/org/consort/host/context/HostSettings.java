@@ -102,7 +102,19 @@ public record HostSettings(
             long leaveNanos,
             long readNanos,
             long callbackStallNanos,
-            long replaceNanos) {}
+            long replaceNanos) {
+
+        /**
+         * The longest time between two ticks of an idle member. Leases rely on a heartbeat in each quarter of the suspicion timeout. And it takes two
+         * ticks to miss the first seed, which has to be dialled before a new process there founds a second group. Statistics
+         * and reports of stalls need two ticks per second.
+         */
+        public long idleLimitNanos() {
+            return Math.min(
+                    Math.min(500 * MILLI, suspicionNanos / 5),
+                    foundDelayNanos > 0 ? foundDelayNanos * 2 / 5 : Long.MAX_VALUE);
+        }
+    }
 
     /** A limit that follows a share of the memory budget, within a range. A setting narrows the range to one value. */
     public record Limit(MemoryShare share, long minBytes, long maxBytes) {

@@ -81,6 +81,7 @@ public final class MemberContext {
     private final ProtocolGuard guard;
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private final AtomicBoolean distrusted = new AtomicBoolean();
+    private boolean isActive;
     private volatile Phase phase = Phase.JOINING;
     private boolean leaveRequested;
     private boolean ejected;
@@ -166,6 +167,7 @@ public final class MemberContext {
 
     /** Runs a task. If it throws, this member fails and logs an error, and the thread continues. */
     public void guarded(String what, Runnable task) {
+        markActive();
         try {
             task.run();
         } catch (Exception | Error e) {
@@ -174,6 +176,18 @@ public final class MemberContext {
                 finish(End.FAILED, what + " failed: " + e);
             }
         }
+    }
+
+    /** Something has happened that is not the routine of an idle group. */
+    public void markActive() {
+        isActive = true;
+    }
+
+    /** Whether {@link #markActive} was called since the last call of this. */
+    public boolean takeActive() {
+        boolean was = isActive;
+        isActive = false;
+        return was;
     }
 
     // ---- the phase

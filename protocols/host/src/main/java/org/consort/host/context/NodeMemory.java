@@ -17,7 +17,7 @@ import org.consort.spi.model.MemoryBudget;
  * Divides a node's heap among its groups. For buffers, each group gets an equal part. The share for state goes to whichever model uses it
  * first. Every member holds what one member submits, so a group is limited by its smallest member.
  *
- * <p>Thread-safe. Each change computes all limits again, so that reading one needs no lock.
+ * <p>Thread-safe. Each change computes the limits again, so that reading one needs no lock.
  */
 public final class NodeMemory {
 
@@ -116,7 +116,7 @@ public final class NodeMemory {
 
         /** Follows the group's members. A voter that is away still counts, because it has to hold the state when it returns. */
         public void follow(View view, Collection<VoterId> voters) {
-            change(() -> {
+            changeOthers(() -> {
                 others.keySet()
                         .removeIf(name -> view.member(name).isEmpty()
                                 && voters.stream()
@@ -134,7 +134,15 @@ public final class NodeMemory {
 
         /** A member has reported its memory capacity. */
         public void reported(String member, Capacity capacity) {
-            change(() -> others.replace(member, capacity));
+            changeOthers(() -> others.replace(member, capacity));
+        }
+
+        /** The other members limit only this group. They report every second, so this must not take longer with more groups. */
+        private void changeOthers(Runnable change) {
+            synchronized (NodeMemory.this) {
+                change.run();
+                assign(own);
+            }
         }
 
         /** Returns the group's memory to the other groups. */

@@ -43,6 +43,8 @@ public final class GroupSearch {
     private final Set<String> contactedBy = new HashSet<>();
     private long firstRoundNanos;
     private long nextProbeNanos = Long.MIN_VALUE;
+    private long probedPeriod;
+    private boolean isProbing;
     private Optional<MemberId> atFirstSeed = Optional.empty();
     private int rounds;
     private boolean inRound;
@@ -245,12 +247,25 @@ public final class GroupSearch {
 
     /** At every tick of a member. Dials the first seed while no node is known there, so that a new process there does not found a second group. */
     public void probeFirstSeed(long nowNanos) {
-        if (foundDelayNanos > 0 && nowNanos >= nextProbeNanos && !seeds.isFirst()) {
-            nextProbeNanos = nowNanos + foundDelayNanos / PROBES_PER_DELAY;
-            if (atFirstSeed.map(peers::find).filter(Peer::skipsProbe).isEmpty()) {
-                firstSeed().ifPresent(paths::greet);
-            }
+        if (foundDelayNanos == 0 || seeds.isFirst()) {
+            isProbing = false;
+            return;
         }
+        long period = Math.floorDiv(nowNanos, foundDelayNanos / PROBES_PER_DELAY);
+        long elapsed = period - probedPeriod;
+        if (elapsed != 0) {
+            probedPeriod = period;
+            isProbing = atFirstSeed
+                            .map(peers::find)
+                            .filter(peer -> peer.skipsProbe(elapsed))
+                            .isEmpty()
+                    && firstSeed().map(paths::greet).orElse(false);
+        }
+    }
+
+    /** Whether this member is dialling the first seed, for which it needs frequent ticks. */
+    public boolean isProbing() {
+        return isProbing;
     }
 
     /** This member has reached a node at an address. */

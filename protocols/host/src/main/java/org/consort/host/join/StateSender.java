@@ -136,8 +136,8 @@ final class StateSender {
     /** Takes a snapshot of the current state, and writes it in the background. */
     void begin() {
         GroupSnapshot snapshot = state.snapshot();
-        // The writer may wait for the joiner, so it has a thread of its own. The thread ends with this task.
-        try (TaskExecutor writer = context.environment().executor("consort-" + context.name() + "-transfer")) {
+        // The writer may wait for the joiner, so it has a thread of its own. The executor ends with this task.
+        try (TaskExecutor writer = context.environment().executor(context.name(), "transfer")) {
             writer.execute(() -> write(snapshot, stream.snapshot()));
         }
     }

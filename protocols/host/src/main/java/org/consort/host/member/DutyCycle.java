@@ -7,8 +7,18 @@ import org.consort.host.runtime.InvariantViolation;
 /**
  * The event loop of the group's thread. It handles frames and events as they arrive. At the end of each burst it sends
  * everything that waits together, and sets the timer. Nothing in it blocks.
+ *
+ * <p>An idle member ticks less often, and so sends fewer heartbeats. Any activity, or a missing heartbeat, restores the usual interval.
  */
 final class DutyCycle {
+
+    /** Gives nodes with similar names different offsets. */
+    private static final long SCATTER = 0x9E3779B9L;
+
+    private static final int IDLE_FACTOR = 4;
+
+    /** A member becomes idle after this many ticks without activity. */
+    private static final int ACTIVE_TICKS = 10;
 
     /** What the member does in a cycle. */
     interface Work {
@@ -24,14 +34,20 @@ final class DutyCycle {
         /** When the next timer is due. */
         long nextDeadlineNanos();
 
-        /** Does the periodic work. */
-        void tick(long nowNanos);
+        /** Does the periodic work, this long after it was due. */
+        void tick(long nowNanos, long lateNanos);
+
+        /** Whether the member waits for nothing, and has heard all others since this time. */
+        boolean isSettled(long sinceNanos);
     }
 
     private final MemberContext context;
     private final Work work;
     private final long tickNanos;
     private final long joinTickNanos;
+    private final long idleTickNanos;
+    private boolean isIdle;
+    private long activeNanos;
     private boolean inCycle;
     private long nextTickNanos;
     private long wakeNanos = Long.MAX_VALUE;
@@ -43,6 +59,10 @@ final class DutyCycle {
         this.work = work;
         this.tickedNanos = context.now();
         this.tickNanos = tickNanos;
+        this.nextTickNanos = tickedNanos;
+        this.activeNanos = tickedNanos;
+        long affordable = context.settings().timing().idleLimitNanos() / tickNanos;
+        this.idleTickNanos = tickNanos * Math.max(1, Math.min(IDLE_FACTOR, affordable));
         this.joinTickNanos = Math.max(1, context.settings().timing().joinRetryNanos() / 8);
     }
 
@@ -62,7 +82,15 @@ final class DutyCycle {
         } finally {
             inCycle = false;
         }
-        work.afterBurst(context.now());
+        long now = context.now();
+        work.afterBurst(now);
+        if (context.takeActive()) {
+            activeNanos = now;
+            if (isIdle) {
+                isIdle = false;
+                nextTickNanos = Math.min(nextTickNanos, tickAfter(now, tickNanos));
+            }
+        }
         arm();
     }
 
@@ -71,11 +99,23 @@ final class DutyCycle {
         wakeNanos = Long.MAX_VALUE;
         work.deadline(now);
         if (now >= nextTickNanos) {
-            nextTickNanos = now + (context.phase() == Phase.JOINING ? joinTickNanos : tickNanos);
+            long lateNanos = now - nextTickNanos;
+            nextTickNanos = context.phase() == Phase.JOINING ? now + joinTickNanos : tickAfter(now, tickNanos);
             tickedNanos = now;
             thread = Thread.currentThread();
-            work.tick(now);
+            work.tick(now, lateNanos);
+            isIdle =
+                    now - activeNanos > ACTIVE_TICKS * tickNanos && work.isSettled(now - idleTickNanos + tickNanos / 2);
+            if (isIdle) {
+                nextTickNanos = tickAfter(now, idleTickNanos);
+            }
         }
+    }
+
+    /** All groups of a node tick together, because waking a thread costs more than the tick of an idle group. */
+    private long tickAfter(long now, long intervalNanos) {
+        long offset = context.self().name().hashCode() * SCATTER;
+        return now + intervalNanos - Math.floorMod(now + offset, intervalNanos);
     }
 
     /** When the group's thread last ran its periodic work. Any thread. */

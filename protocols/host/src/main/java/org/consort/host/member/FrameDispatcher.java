@@ -74,6 +74,9 @@ final class FrameDispatcher {
         }
         int kind = slab.bytes().get(offset) & 0xff;
         int body = offset + FrameKind.HEADER;
+        if (kind != FrameKind.HEARTBEAT && kind != FrameKind.MEMBER_REPORT) {
+            context.markActive();
+        }
         if (kind == FrameKind.PROTOCOL) {
             protocolFrame(
                     new FrameOrigin(from, slab.bytes().getInt(offset + 1), path),

@@ -223,7 +223,7 @@ public final class LocalMember {
                 "this node is not in the group yet",
                 context.executor()::wake,
                 host.executors().callbacks().waitCheck());
-        silence = new SilenceDetector(timing.suspicionNanos(), tickNanos, context.now(), this::suspicionChanged);
+        silence = new SilenceDetector(timing.suspicionNanos(), tickNanos, this::suspicionChanged);
         peers = new Peers(path, context.self(), timing.suspicionNanos(), silence);
         paths = new NetworkPaths(context, peers, upcalls, path);
         sender = new FrameSender(peers, timing.suspicionNanos());
@@ -299,7 +299,7 @@ public final class LocalMember {
         // Leaving, reporting, and what drives all of the above.
         leave = new GracefulLeave(context, state, submissions);
         ejection = new Ejection(context, state, peers, submissions, sponsor, votes);
-        ResponseTimeout response = new ResponseTimeout(timing.responseNanos(), timing.suspicionNanos(), tickNanos);
+        ResponseTimeout response = new ResponseTimeout(timing.responseNanos(), timing.suspicionNanos());
         statistics = new MemberStatistics(context, state, peers, sender, detector, silence, response, epochs);
         reporter = new StatusReporter(
                 context,
@@ -737,9 +737,8 @@ public final class LocalMember {
 
         /** A step may start or end the membership, so the phase is checked again before the steps that rely on it. */
         @Override
-        public void tick(long now) {
-
-            silence.tick(now);
+        public void tick(long now, long lateNanos) {
+            silence.tick(now, lateNanos);
             sender.tick(now);
             storage.tick(now);
             recovery.tick(now, joiner.receiver().map(StateReceiver::readySinceNanos));
@@ -780,8 +779,17 @@ public final class LocalMember {
                 heartbeats.tick(now);
                 peers.expire(now);
                 paths.tick(now);
-                statistics.tick(now);
+                statistics.tick(now, lateNanos);
             }
+        }
+
+        @Override
+        public boolean isSettled(long sinceNanos) {
+            return context.phase() == Phase.MEMBER
+                    && state.stalled().isEmpty()
+                    && submissions.isIdle()
+                    && !search.isProbing()
+                    && silence.hasHeardAllSince(sinceNanos);
         }
     }
 
@@ -840,11 +848,13 @@ public final class LocalMember {
 
         @Override
         public Channel.Offer send(MemberId to, NetworkPath path, Frame frame) {
+            context.markActive();
             return sender.protocol(to, path, frame, context.now());
         }
 
         @Override
         public void deliver(Block block, long firstIndex, long epoch) {
+            context.markActive();
             if (pauses.isWatching()) {
                 pauses.delivered(context.now());
             }

@@ -149,6 +149,7 @@ public final class MemberChannelHandler implements ChannelHandler {
             return;
         }
         try {
+            to.context().markActive();
             to.links.lost(peer, path(), loss);
             to.dutyCycle.end();
         } catch (Exception | Error e) {

@@ -87,10 +87,10 @@ final class MemberStatistics implements MembershipListener {
     }
 
     /** Called at every tick. Publishes the statistics once a second, and when the response timeout has risen or the node's free memory has changed. */
-    void tick(long now) {
+    void tick(long now, long lateNanos) {
         context.status().leader(epochs.protocol().flatMap(protocol -> protocol.leader(state.view())));
         Environment environment = context.environment();
-        boolean raised = response.tick(now, environment.collectionNanos(), environment.processorNanos());
+        boolean raised = response.tick(now, lateNanos, environment.collectionNanos(), environment.processorNanos());
         MemberReport.Capacity capacity = context.memory().own();
         if (raised || capacity.isFarFrom(reported) || now >= nextStatisticsNanos) {
             reported = capacity;

@@ -66,11 +66,13 @@ public final class Heartbeats implements MembershipListener {
     }
 
     public void tick(long nowNanos) {
+        // The tick that sent the last heartbeat may have been later than this one is.
+        long slackNanos = intervalNanos / 4;
         for (Peer peer : peers.all()) {
             // To a member, any frame is a sign of life. Other nodes need to know this member's view, and so does a
             // member now and then.
-            boolean silent = nowNanos - peer.lastSentNanos() >= intervalNanos;
-            boolean unsaid = nowNanos - peer.lastHeartbeatNanos()
+            boolean silent = nowNanos - peer.lastSentNanos() + slackNanos >= intervalNanos;
+            boolean unsaid = nowNanos - peer.lastHeartbeatNanos() + slackNanos
                     >= (peer.isMember() ? MEMBER_INTERVAL_FACTOR : 1) * intervalNanos;
             if (peer.isOutboundUp() && (peer.isMember() && silent || unsaid)) {
                 peer.heartbeatSent(nowNanos);

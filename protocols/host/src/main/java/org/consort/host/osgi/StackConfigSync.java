@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.Outcome;
@@ -49,7 +51,12 @@ final class StackConfigSync {
     StackConfigSync(GroupSettings configured, StackConfigWriter writer) {
         this.configured = configured;
         this.writer = writer;
-        this.thread = Executors.newSingleThreadExecutor(
+        this.thread = new ThreadPoolExecutor(
+                0,
+                1,
+                1,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
                 task -> Daemons.create(task, "consort-" + configured.name() + "-configuration"));
     }
 

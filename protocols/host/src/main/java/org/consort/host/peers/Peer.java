@@ -64,7 +64,7 @@ public final class Peer {
     private long lastSentNanos = Long.MIN_VALUE / 2;
     private long lastHeartbeatNanos = Long.MIN_VALUE / 2;
     /** If it is the first seed: how many probes were due since its last frame. */
-    private int silentProbes;
+    private long silentProbes;
 
     private boolean hasCrashed;
     private boolean refusesConnections;
@@ -209,9 +209,14 @@ public final class Peer {
         }
     }
 
-    /** A probe of the first seed is due. Returns true if a recent frame makes it unnecessary: a link can stay up after a loss of power. */
-    public boolean skipsProbe() {
-        return isMember() && isOutboundUp && isAlive() && silentProbes++ < 2;
+    /**
+     * A probe of the first seed is due. Returns true if a recent frame makes it unnecessary: a link can stay up after a loss of power.
+     *
+     * @param periods how many probes were due since the last call
+     */
+    public boolean skipsProbe(long periods) {
+        silentProbes += silentProbes == 0 ? 1 : periods;
+        return isMember() && isOutboundUp && isAlive() && silentProbes <= 2;
     }
 
     public NetworkPath path() {

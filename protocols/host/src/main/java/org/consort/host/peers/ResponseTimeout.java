@@ -15,9 +15,9 @@ public final class ResponseTimeout {
 
     private final long minNanos;
     private final long maxNanos;
-    private final long tickNanos;
+
     private boolean ticked;
-    private long lastTickNanos;
+
     private long lastCollectionNanos;
     private long lastProcessorNanos;
     private long periodEndNanos = Long.MIN_VALUE;
@@ -29,12 +29,10 @@ public final class ResponseTimeout {
      *
      * @param minNanos the configured response timeout
      * @param maxNanos the suspicion timeout
-     * @param tickNanos how often {@link #tick} will be called
      */
-    public ResponseTimeout(long minNanos, long maxNanos, long tickNanos) {
+    public ResponseTimeout(long minNanos, long maxNanos) {
         this.minNanos = minNanos;
         this.maxNanos = maxNanos;
-        this.tickNanos = tickNanos;
     }
 
     /** The timeout that this member announces. */
@@ -45,10 +43,11 @@ public final class ResponseTimeout {
     /**
      * Measures the pauses since the last tick. Returns true if they have raised the timeout.
      *
+     * @param lateNanos how long after its time this tick runs
      * @param collectionNanos for how long garbage collection has stopped the process so far
      * @param processorNanos the processor time that the process has used so far
      */
-    public boolean tick(long nowNanos, long collectionNanos, long processorNanos) {
+    public boolean tick(long nowNanos, long lateNanos, long collectionNanos, long processorNanos) {
         long before = ownNanos();
         if (nowNanos >= periodEndNanos) {
             periodEndNanos = nowNanos + PERIOD_NANOS;
@@ -56,13 +55,13 @@ public final class ResponseTimeout {
             currentNanos = 0;
         }
         if (ticked) {
-            long forDelay = forDelay(nowNanos - lastTickNanos - tickNanos);
+            long forDelay = forDelay(lateNanos);
             long forCollection =
                     forCollection(collectionNanos - lastCollectionNanos, processorNanos - lastProcessorNanos);
             currentNanos = Math.max(currentNanos, Math.max(forDelay, forCollection));
         }
         ticked = true;
-        lastTickNanos = nowNanos;
+
         lastCollectionNanos = collectionNanos;
         lastProcessorNanos = processorNanos;
         return ownNanos() > before;

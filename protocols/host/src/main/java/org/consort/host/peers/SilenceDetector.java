@@ -9,7 +9,7 @@ import org.consort.MemberId;
  *
  * <p>Any frame is a sign of life. How long is too long adapts: it is the configured timeout, extended to up to three times
  * its length if the member's signs of life have come in larger gaps. Three kinds of silence don't count: a pause of this
- * node itself, which shows as a jump between two of its own ticks; a pause that the member has announced; and an outage of
+ * node itself, which shows as a late tick; a pause that the member has announced; and an outage of
  * the network, after which another member that fell silent at the same time is heard again. Links return one after the
  * other, so the rest gets a new timeout. A suspicion may be wrong; it ends with the next sign of life.
  */
@@ -64,19 +64,19 @@ public final class SilenceDetector {
     private final long timeoutNanos;
     private final long tickNanos;
     private final Listener listener;
-    private long lastTickNanos;
+
     private long ownPauses;
 
     /**
      * Creates a detector that watches nobody yet.
      *
      * @param timeoutNanos how long a member may be silent before it is suspected
-     * @param tickNanos how often {@link #tick} will be called
+     * @param tickNanos how often {@link #tick} will be called while a member is silent
      */
-    public SilenceDetector(long timeoutNanos, long tickNanos, long nowNanos, Listener listener) {
+    public SilenceDetector(long timeoutNanos, long tickNanos, Listener listener) {
         this.timeoutNanos = timeoutNanos;
         this.tickNanos = tickNanos;
-        this.lastTickNanos = nowNanos;
+
         this.listener = listener;
     }
 
@@ -110,18 +110,16 @@ public final class SilenceDetector {
         return sign != null && nowNanos < sign.graceUntilNanos;
     }
 
-    /** Checks the clock: at every tick, and as soon as possible after a missed one. */
-    public void tick(long nowNanos) {
-        long late = nowNanos - lastTickNanos - tickNanos;
-        lastTickNanos = nowNanos;
-        boolean paused = late > Math.max(tickNanos, timeoutNanos / 8);
+    /** Checks the members at a tick, which runs this long after its time. */
+    public void tick(long nowNanos, long lateNanos) {
+        boolean paused = lateNanos > Math.max(tickNanos, timeoutNanos / 8);
         if (paused) {
             ownPauses++;
         }
         Liveness[] all = signs.values().toArray(new Liveness[0]);
         for (Liveness sign : all) {
             if (paused) {
-                sign.lastHeardNanos = Math.min(nowNanos, sign.lastHeardNanos + late);
+                sign.lastHeardNanos = Math.min(nowNanos, sign.lastHeardNanos + lateNanos);
             }
         }
         for (Liveness sign : all) {
@@ -208,6 +206,16 @@ public final class SilenceDetector {
             }
         }
         return false;
+    }
+
+    /** Whether a tick after this time has found a sign of life from each member. */
+    public boolean hasHeardAllSince(long sinceNanos) {
+        for (Liveness sign : signs.values()) {
+            if (sign.lastHeardNanos <= sinceNanos) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** For how long any of the members may be silent without being suspected. */

@@ -194,8 +194,9 @@ public final class RemainingCopies {
     /** At every tick of a member. */
     public void tick(long nowNanos) {
         boolean was = hasMajority;
-        hasMajority = isMajority();
-        if (!isBlocked()) {
+        boolean isBlocked = isBlocked();
+        hasMajority = !isBlocked || isMajority();
+        if (!isBlocked) {
             asking.clear();
             change(nowNanos);
         } else if (was != hasMajority) {

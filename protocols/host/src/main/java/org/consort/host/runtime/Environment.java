@@ -29,8 +29,8 @@ public interface Environment {
         void close();
     }
 
-    /** One thread of this name: tasks run one at a time, in the order given. */
-    TaskExecutor executor(String name);
+    /** Runs tasks one at a time, in the order given. They may block. Executors of the same role share threads, named {@code consort-GROUP-ROLE}. */
+    TaskExecutor executor(String group, String role);
 
     /** A pool of this many threads, with this name prefix: tasks may block and overtake each other. */
     TaskExecutor pool(String name, int threads);

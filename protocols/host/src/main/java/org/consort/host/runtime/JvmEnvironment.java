@@ -5,22 +5,27 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.security.AccessController;
+import java.security.PrivilegedAction;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consort.Registration;
+import org.consort.host.runtime.Environment.TaskExecutor;
 import org.consort.internal.Daemons;
 import org.consort.spi.Blocking;
 import org.slf4j.Logger;
@@ -31,12 +36,17 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(JvmEnvironment.class);
 
+    private static final long KEEP_ALIVE_SECONDS = 5;
+
     private final JvmPauses pauses = new JvmPauses();
     private final SecureRandom random = new SecureRandom();
     private final DataDirectory dataDirectory;
     private final boolean keepsFiles;
     private final CrashReporter crashReporter;
     private final ScheduledExecutorService alarms;
+
+    /** Roles do not share threads: a late interrupt that was meant for a callback would close the file of a log. */
+    private final Map<String, ThreadPoolExecutor> threadsByRole = new ConcurrentHashMap<>();
     /** The latest of each group, in case the group does not end in time to close it. */
     private final Map<String, JvmDisk> disks = new ConcurrentHashMap<>();
 
@@ -60,8 +70,39 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
     }
 
     @Override
-    public TaskExecutor executor(String name) {
-        return new ThreadExecutor(Executors.newSingleThreadExecutor(named(name)));
+    public TaskExecutor executor(String group, String role) {
+        Executor threads = threadsByRole.computeIfAbsent(role, unused -> newPool());
+        return new SerialExecutor("consort-" + group + "-" + role, task -> start(task, threads));
+    }
+
+    private void start(Runnable task, Executor threads) {
+        try {
+            threads.execute(task);
+        } catch (OutOfMemoryError e) {
+            after(TimeUnit.SECONDS.toNanos(1), () -> start(task, threads));
+            LOG.warn(
+                    "CONSORT-H124 a thread can't be started, and its tasks wait for a second; check the process limits: {}",
+                    e.toString());
+        }
+    }
+
+    /** Any caller can cause a new thread. It must inherit nothing, or it would keep the class loaders on that caller's stack in memory. */
+    @SuppressWarnings("removal") // Up to Java 23, a thread inherits an access control context.
+    private static Thread detachedThread(Runnable task) {
+        Thread thread = AccessController.doPrivileged(
+                (PrivilegedAction<Thread>) () -> new Thread(null, task, "consort-pooled", 0, false));
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    private static ThreadPoolExecutor newPool() {
+        return new ThreadPoolExecutor(
+                0,
+                Integer.MAX_VALUE,
+                KEEP_ALIVE_SECONDS,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                JvmEnvironment::detachedThread);
     }
 
     @Override
@@ -177,30 +218,13 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
             return;
         }
         alarms.shutdownNow();
+        // Not a shutdown, because a group that ends late still has futures to complete.
+        threadsByRole.values().forEach(threads -> threads.setKeepAliveTime(0, TimeUnit.SECONDS));
         crashReporter.nodeClosed();
         disks.values().forEach(JvmDisk::close);
     }
 
     private static ThreadFactory named(String name) {
         return task -> Daemons.create(task, name);
-    }
-
-    /** A task executor over an executor service of the JVM. */
-    private record ThreadExecutor(ExecutorService executor) implements TaskExecutor {
-        @Override
-        public boolean offer(Runnable task) {
-            try {
-                executor.execute(task);
-                return true;
-            } catch (RejectedExecutionException e) {
-                LOG.debug("a task was submitted after the executor was closed", e);
-                return false;
-            }
-        }
-
-        @Override
-        public void close() {
-            executor.shutdown();
-        }
     }
 }

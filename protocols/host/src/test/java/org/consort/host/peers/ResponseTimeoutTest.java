@@ -10,7 +10,7 @@ class ResponseTimeoutTest {
 
     private static final long MILLI = 1_000_000;
 
-    private final ResponseTimeout timeout = new ResponseTimeout(150 * MILLI, 2_000 * MILLI, 100 * MILLI);
+    private final ResponseTimeout timeout = new ResponseTimeout(150 * MILLI, 2_000 * MILLI);
     private long now;
     private long collection;
     private long processor;
@@ -20,7 +20,7 @@ class ResponseTimeoutTest {
         now += (100 + lateMillis) * MILLI;
         collection += collectionMillis * MILLI;
         processor += processorMillis * MILLI;
-        return timeout.tick(now, collection, processor);
+        return timeout.tick(now, lateMillis * MILLI, collection, processor);
     }
 
     private void run(int seconds) {

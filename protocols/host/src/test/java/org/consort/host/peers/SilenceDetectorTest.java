@@ -17,14 +17,14 @@ class SilenceDetectorTest {
 
     private final List<String> heard = new ArrayList<>();
     private final SilenceDetector detector =
-            new SilenceDetector(1000, 100, 0, (member, suspected, why) -> heard.add(suspected ? "suspect" : "trust"));
+            new SilenceDetector(1000, 100, (member, suspected, why) -> heard.add(suspected ? "suspect" : "trust"));
     private final SilenceDetector.Liveness sign = detector.watch(PEER, 0);
     private long now;
 
     private void ticks(int count) {
         for (int i = 0; i < count; i++) {
             now += 100;
-            detector.tick(now);
+            detector.tick(now, 0);
         }
     }
 
@@ -43,7 +43,7 @@ class SilenceDetectorTest {
     void its_own_pause_is_nobodys_silence() {
         ticks(5);
         now += 50_000;
-        detector.tick(now);
+        detector.tick(now, 49_900);
         ticks(4);
         assertEquals(List.of(), heard);
         assertEquals(1, detector.ownPauses());
