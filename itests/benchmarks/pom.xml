@@ -31,17 +31,9 @@
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>
-      <artifactId>consort-host</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.consort</groupId>
-      <artifactId>consort-ring</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.consort</groupId>
-      <artifactId>consort-quorum</artifactId>
+      <artifactId>consort-embedded</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
       <scope>runtime</scope>
     </dependency>
     <dependency>
@@ -50,22 +42,7 @@
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>
-      <artifactId>consort-database</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.consort</groupId>
-      <artifactId>consort-memory</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.consort</groupId>
       <artifactId>consort-objects</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.consort</groupId>
-      <artifactId>consort-tcp</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>

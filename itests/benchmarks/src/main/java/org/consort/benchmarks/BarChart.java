@@ -13,7 +13,7 @@ final class BarChart {
     private static final int HEAD = 44;
     private static final int GAP = 22;
 
-    private static final String STYLE = """
+    static final String STYLE = """
               text { font: 13px system-ui, -apple-system, "Segoe UI", Helvetica, Arial, sans-serif; fill: #6e7781 }
               .title { font-size: 16px; font-weight: 600; fill: #768390 }
               .value { font-weight: 600 }

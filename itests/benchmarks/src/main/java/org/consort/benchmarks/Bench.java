@@ -13,6 +13,8 @@ public final class Bench {
                                             WORK: all one lat fail pause cut switch put cas lock read
             raw WORK SIZE [k=v...]          WORK: tcp-rtt netty-rtt aeron-rtt tcp-stream netty-stream
             http WORK [k=v...]              WORK: submit put get mixed
+            idle PEER [k=v...]              PEER: consort jgroups consort-etcd etcd
+            scale PEER N [k=v...]           a large group in two processes
             summary < LINES                 medians
             page RESULTS FOLDER             medians as a page with a picture
             machine                         what the page says of this machine""";
@@ -55,21 +57,23 @@ public final class Bench {
     }
 
     private static Run runOf(List<String> words, RunFolders folders) {
-        if (!words.isEmpty() && words.get(0).equals("raw")) {
-            RawRun raw = RawRun.of(words.subList(1, words.size()), folders);
-            return raw::run;
-        }
-        if (!words.isEmpty() && words.get(0).equals("http")) {
-            HttpRun http = HttpRun.of(words.subList(1, words.size()), folders);
-            return http::run;
-        }
-        return new GroupRun(RunPlan.of(words), folders)::run;
+        List<String> rest = words.stream().skip(1).toList();
+        return switch (words.isEmpty() ? "" : words.get(0)) {
+            case "raw" -> RawRun.of(rest, folders)::run;
+            case "http" -> HttpRun.of(rest, folders)::run;
+            case "idle" -> IdleRun.of(rest, folders)::run;
+            case "scale" -> {
+                ScaleRun scale = new ScaleRun(rest);
+                yield () -> scale.run(folders);
+            }
+            default -> new GroupRun(RunPlan.of(words), folders)::run;
+        };
     }
 
     /** Identifies the run of a batch that failed. */
     private static ResultLine kindOf(List<String> words) {
         ResultLine line = new ResultLine().add("peer", words.get(0)).add("work", words.get(1));
-        if (!words.get(0).equals("http")) {
+        if (!words.get(0).matches("http|idle")) {
             line.add("size", words.get(2));
         }
         words.stream()

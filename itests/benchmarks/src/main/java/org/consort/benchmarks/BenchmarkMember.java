@@ -51,8 +51,8 @@ final class BenchmarkMember {
             Path folder = Files.createDirectories(Path.of(words.get(2)));
             int index = Integer.parseInt(words.get(0));
             int basePort = Integer.parseInt(words.get(1));
-            MemberLocation location = new MemberLocation(
-                    index, plan.members(), basePort, folder, plan.options(), plan.work() == Work.CUT);
+            MemberLocation location =
+                    new MemberLocation(index, plan.members(), basePort, folder, plan.options(), plan.isIsolated());
             if (plan.work().isSilence()) {
                 new SilenceMember(plan, location, out).runCommands();
             } else if (plan.work().isOnMap()) {

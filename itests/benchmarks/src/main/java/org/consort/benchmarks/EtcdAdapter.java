@@ -22,8 +22,8 @@ import org.consort.processes.Await;
 final class EtcdAdapter implements ProductAdapter {
 
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
-    private static final int CLIENTS = 0;
-    private static final int SERVERS = 1;
+    static final int CLIENTS = 0;
+    static final int SERVERS = 1;
     private static final int ROWS_LIMIT_BYTES = 1 << 28;
     // Field numbers of a server's status response.
     private static final int HEADER = 1;
@@ -45,7 +45,7 @@ final class EtcdAdapter implements ProductAdapter {
         Await.until(STARTUP_TIMEOUT, "a server with a leader", () -> leader() != 0);
     }
 
-    private static List<String> command(MemberLocation location) {
+    static List<String> command(MemberLocation location) {
         String clients = "http://127.0.0.1:" + location.port(CLIENTS);
         String others = "http://" + location.address(location.index(), SERVERS);
         String cluster = IntStream.range(0, location.members())

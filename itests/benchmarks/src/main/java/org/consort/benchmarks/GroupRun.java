@@ -36,7 +36,7 @@ final class GroupRun {
                 return head().addAll(new SilenceWork(plan, members).run());
             }
             int leader = members.ask("LEADER").indexOf("true");
-            long start = System.nanoTime() + HEADSTART_NANOS;
+            long start = System.nanoTime() + HEADSTART_NANOS + plan.idleNanos();
             int sender = plan.work().hasOneSender() ? soleSender(leader) : NOBODY;
             for (int i = 0; i < members.size(); i++) {
                 members.send(i, "GO " + start + " " + (sender == NOBODY || sender == i));

@@ -1,7 +1,6 @@
 package org.consort.benchmarks;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,15 +57,11 @@ final class HttpRun {
     }
 
     private void start() throws IOException, InterruptedException {
-        Path distribution = Path.of(System.getProperty("bench.distribution", ""));
-        if (!Files.isExecutable(distribution.resolve("bin/consort"))) {
-            throw new IOException("no distribution in '" + distribution
-                    + "': build it with 'mvn -pl distribution -am -DskipTests package'");
-        }
+        Path script = HttpNode.script();
         int port = RunFolders.freePorts(MEMBERS + HttpNode.HTTP_OFFSET / MemberLocation.PORTS);
         for (int i = 0; i < MEMBERS; i++) {
             Path home = homes.data().resolve("node-" + i);
-            nodes.add(HttpNode.start(distribution.resolve("bin/consort"), home, port + i * MemberLocation.PORTS, port));
+            nodes.add(HttpNode.start(script, home, port + i * MemberLocation.PORTS, port));
         }
         Await.until(
                 TO_START,

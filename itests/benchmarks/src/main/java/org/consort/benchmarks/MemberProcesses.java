@@ -37,10 +37,16 @@ final class MemberProcesses implements AutoCloseable {
     /** Returns when the group is complete. */
     static MemberProcesses start(RunPlan plan, RunFolders folders) throws IOException, InterruptedException {
         MemberProcesses processes = new MemberProcesses(
-                folders,
-                plan.work() == Work.CUT ? ProcessCluster.inNamespaces(plan.members()) : ProcessCluster.onLoopback());
+                folders, plan.isIsolated() ? ProcessCluster.inNamespaces(plan.members()) : ProcessCluster.onLoopback());
         try {
             folders.create();
+            if (plan.hasSlowLinks()) {
+                processes
+                        .network()
+                        .degrade(
+                                Duration.ofMillis(plan.options().number("delay", 0)),
+                                Double.parseDouble(plan.options().text("loss", "0")));
+            }
 
             int basePort = RunFolders.freePorts(plan.members());
             for (int i = 0; i < plan.members(); i++) {
@@ -137,7 +143,7 @@ final class MemberProcesses implements AutoCloseable {
         members.get(member).freeze(time);
     }
 
-    /** The network of a run of {@link Work#CUT}. */
+    /** The network of an {@linkplain RunPlan#isIsolated isolated} run. */
     HostNetwork network() {
         return members.network();
     }

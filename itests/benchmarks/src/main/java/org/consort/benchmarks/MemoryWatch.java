@@ -47,15 +47,18 @@ final class MemoryWatch {
     /** In mebibytes; 0 if the system does not report it. */
     private static long resident() {
         try {
-            for (String line : Files.readAllLines(Path.of("/proc/self/status"))) {
-                if (line.startsWith("VmRSS:")) {
-                    return Long.parseLong(line.replaceAll("\\D", "")) / 1024;
-                }
-            }
+            return status(ProcessHandle.current(), "VmRSS:") / 1024;
         } catch (IOException e) {
             return 0;
         }
-        return 0;
+    }
+
+    /** A number from the status that Linux reports for a process. Sizes are in KiB. */
+    static long status(ProcessHandle process, String field) throws IOException {
+        return Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")).stream()
+                .filter(line -> line.startsWith(field))
+                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
+                .sum();
     }
 
     ResultLine line() {

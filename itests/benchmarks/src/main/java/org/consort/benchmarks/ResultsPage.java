@@ -8,9 +8,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.stream.Collectors;
 import org.consort.benchmarks.BarChart.Bar;
 import org.consort.benchmarks.BarChart.Category;
 import org.consort.benchmarks.BarChart.Panel;
+import org.consort.benchmarks.ScaleChart.Point;
 
 /** Writes the results of a batch: {@code performance.md}, its chart and the raw lines. */
 final class ResultsPage {
@@ -28,6 +31,8 @@ final class ResultsPage {
             Map.entry("jgroups-tcp", "JGroups SEQUENCER"),
             Map.entry("jgroups-tcp-seq2", "JGroups SEQUENCER2"),
             Map.entry("aeron", "Aeron Cluster"),
+            Map.entry("jgroups", "JGroups"),
+            Map.entry("consort-etcd", "Consort, etcd front end"),
             Map.entry("zookeeper", "ZooKeeper"),
             Map.entry("raw", "Netty alone, round trip"));
 
@@ -71,7 +76,11 @@ final class ResultsPage {
               entry. As a [module of Consort](../guide/existing-engines.md), it gets a block of many messages in each entry.
               Ratis has many threads for two cores, and we have not tuned it, so these rows don't show its peak.
             - **The bare ring** forwards bytes without ordering them. It is the upper bound for any ring protocol.
-            - **JVMs.** Each had 1 GiB of pre-touched heap and used G1. Otherwise the products ran with their defaults,
+            - **Batches.** The machine's speed varied by up to a factor of two between batches. See
+              [the ratios within one batch](../internals/benchmarks.md#throughput).
+            - **Idle nodes** ran with the JVM's defaults. Their figures include Consort's crash reporter, a second JVM. Resident
+              memory counts the JDK's files once for each JVM, although they are shared; private memory leaves them out.
+            - **JVMs.** Under load, each had 1 GiB of pre-touched heap and used G1. Otherwise the products ran with their defaults,
               except for the options in the last column.
             - **Two cores.** All three members shared them. With a core for each thread, products that busy-poll would
               gain more than the others.
@@ -85,6 +94,20 @@ final class ResultsPage {
 
             | | median | min … max | victim serves again after, ms | most acknowledged writes lost | runs | options |
             |---|---|---|---|---|---|---|
+            """;
+
+    private static final String SCALE = """
+
+            ## By the size of the group
+
+            All members send 1 KiB. Then the group rests, its leader gets SIGSTOP, and one member sends a message. All members
+            [share the same cores](../internals/benchmarks.md#large-groups), so twice the members can at best order half the messages.
+            JGroups waits 40 s for a member that hangs, so its wait is not shown.
+
+            ![Throughput and failover time by the size of the group](performance-scale.svg)
+
+            | | members | messages per second | wait, ms | runs | options |
+            |---|---|---|---|---|---|
             """;
 
     private static final String MEMBERS = "3";
@@ -102,11 +125,13 @@ final class ResultsPage {
         boolean isOf(ResultLine run) {
             boolean isLimit = work.equals("lat") && run.text("work").equals("netty-rtt");
             return (isLimit || run.text("work").equals(work))
-                    && run.text("size").equals(size)
+                    && run.text(kind == Kind.IDLE ? "groups" : "size").equals(size)
                     && run.has(measured)
                     && Kind.of(run) == kind;
         }
     }
+
+    private record Column(String title, String key) {}
 
     private enum Kind {
         /** Three members, as fast as they can. */
@@ -117,12 +142,29 @@ final class ResultsPage {
         PACED,
         /** Another number of members. */
         SCALED,
+        /** Like {@link #PLAIN}, while the JVMs still compile. */
+        EARLY,
+        /** Over links with delay and loss. */
+        LOSSY,
+        /** The same at a fixed rate. */
+        LOSSY_PACED,
+        /** Nobody uses the nodes. */
+        IDLE,
         /** A member falls silent, in a group of any size. */
         SILENCE;
 
         static Kind of(ResultLine run) {
             if (List.of("pause", "cut").contains(run.text("work"))) {
                 return SILENCE;
+            }
+            if (run.text("work").startsWith("idle")) {
+                return IDLE;
+            }
+            if (run.has("delay") || run.has("loss")) {
+                return run.has("rate") ? LOSSY_PACED : LOSSY;
+            }
+            if (run.text("warm").equals("12500") && run.text("meas").equals("5000")) {
+                return EARLY;
             }
             if (run.text("disk").equals("yes")) {
                 return DURABLE;
@@ -133,10 +175,34 @@ final class ResultsPage {
             return run.has("n") && !run.text("n").equals(MEMBERS) ? SCALED : PLAIN;
         }
 
+        List<Column> columns() {
+            Column processor = new Column("CPU, µs/op", "cpu_us_op");
+            return switch (this) {
+                case IDLE ->
+                    List.of(
+                            new Column("resident, MiB", "rss_mb"),
+                            new Column("of that private, MiB", "private_mb"),
+                            new Column("threads", "thread_count"));
+                case LOSSY, LOSSY_PACED ->
+                    List.of(
+                            processor,
+                            new Column("messages per second", "msgs_s"),
+                            new Column("median latency, µs", "p50_us"));
+                default ->
+                    List.of(
+                            processor,
+                            new Column("allocation, bytes/op", "alloc_b_op"),
+                            new Column("longest JVM pause, ms", "stopped_max_ms"));
+            };
+        }
+
         /** The part of a label after the product's name. */
         String labelSuffix(ResultLine run) {
             return switch (this) {
                 case PLAIN, DURABLE -> "";
+                case EARLY -> run.text("jvm").contains("Inline") ? ", less inlining" : "";
+                case LOSSY, LOSSY_PACED -> run.has("loss") ? ", " + run.text("loss") + " % loss" : "";
+                case IDLE -> run.has("groups") ? ", after " + warmUpSeconds(run) + " s" : "";
                 case PACED -> ", " + BarChart.format(run.number("rate")) + "/s";
                 case SCALED -> ", " + run.text("n") + " members";
                 case SILENCE ->
@@ -149,6 +215,12 @@ final class ResultsPage {
 
     private static final List<Topic> TOPICS = List.of(
             new Topic("All members send 1 KiB: messages per second", "all", "1024", "msgs_s"),
+            new Topic(
+                    "All members send 1 KiB, 15 s after the start: messages per second",
+                    "all",
+                    "1024",
+                    "msgs_s",
+                    Kind.EARLY),
             new Topic("One member sends 1 KiB: messages per second", "one", "1024", "msgs_s"),
             new Topic("All members send 100 bytes: messages per second", "all", "100", "msgs_s"),
             new Topic("All members send 16 KiB: messages per second", "all", "16384", "msgs_s"),
@@ -165,7 +237,17 @@ final class ResultsPage {
             new Topic(
                     "SIGSTOP of the leader: longest wait of a client in ms", "pause", "1024", "wait_ms", Kind.SILENCE),
             new Topic("The leader is cut off: longest wait of a client in ms", "cut", "1024", "wait_ms", Kind.SILENCE),
-            new Topic("Protocol change under full load: pause in ms", "switch", "1024", "pause_p50_ms"));
+            new Topic("Protocol change under full load: pause in ms", "switch", "1024", "pause_p50_ms"),
+            new Topic("Links with delay and loss: messages per second", "all", "1024", "msgs_s", Kind.LOSSY),
+            new Topic(
+                    "Links with delay and loss, at a fixed rate: 99th percentile latency in µs",
+                    "all",
+                    "1024",
+                    "p99_us",
+                    Kind.LOSSY_PACED),
+            new Topic("An idle store of three nodes: % of a core per node", "idle-store", "", "cpu_pct", Kind.IDLE),
+            new Topic("100 idle groups on two nodes: % of a core per node", "idle", "100", "cpu_pct", Kind.IDLE),
+            new Topic("The example of the README: resident MiB per node", "idle", "", "rss_mb", Kind.IDLE));
 
     private final Summary summary = new Summary();
     private String machine = "type unknown";
@@ -198,7 +280,8 @@ final class ResultsPage {
                 }
             }
         }
-        if (panels.isEmpty()) {
+        tables.append(page.scale(folder));
+        if (tables.isEmpty()) {
             throw new IllegalArgumentException(
                     results + " has no run of " + TOPICS.get(0).title() + ", or any other that is shown");
         }
@@ -209,13 +292,48 @@ final class ResultsPage {
         Files.write(folder.resolve("performance.txt"), lines);
     }
 
+    /** Writes the chart of large groups, and returns their section. Empty if there was no such run. */
+    private String scale(Path folder) throws IOException {
+        List<Point> points = new ArrayList<>();
+        StringBuilder rows = new StringBuilder();
+        for (ResultLine run : summary.lines().stream().map(ResultLine::parse).toList()) {
+            if (run.text("work").equals("scale") && run.has("msgs_s")) {
+                OptionalDouble wait = run.has("wait_ms")
+                        ? OptionalDouble.of(Double.parseDouble(median(run, "wait_ms")))
+                        : OptionalDouble.empty();
+                Point point =
+                        new Point(name(run), (int) run.count("n"), Double.parseDouble(median(run, "msgs_s")), wait);
+                points.add(point);
+                rows.append("| %s | %d | %s | %s | %s | %s |%n"
+                        .formatted(
+                                point.product(),
+                                point.members(),
+                                BarChart.format(point.rate()),
+                                wait.isPresent() ? BarChart.format(wait.getAsDouble()) : "",
+                                run.text("runs"),
+                                options(run)));
+            }
+        }
+        if (points.isEmpty()) {
+            return "";
+        }
+        Files.writeString(folder.resolve("performance-scale.svg"), ScaleChart.draw(points));
+        return SCALE + rows;
+    }
+
+    private static String name(ResultLine run) {
+        return run.has("protocol")
+                ? "Consort, " + run.text("protocol")
+                : NAMES.getOrDefault(run.text("peer"), run.text("peer"));
+    }
+
     /** Compares the default stack, as an application uses it, with the fastest JGroups. Empty unless both were measured. */
     private String headline() {
         Topic topic = TOPICS.get(0);
         List<ResultLine> runs = runs(topic);
         Optional<ResultLine> ours = runs.stream()
                 .filter(run -> bar(run, topic).label().equals(NAMES.get("consort-api")))
-                .findFirst();
+                .reduce((slower, faster) -> faster);
         Optional<ResultLine> theirs = runs.stream()
                 .filter(run -> run.text("peer").startsWith("jgroups-tcp"))
                 .reduce((slower, faster) -> faster);
@@ -267,21 +385,20 @@ final class ResultsPage {
     }
 
     private static void table(Topic topic, List<ResultLine> runs, StringBuilder text) {
-        text.append("\n## ")
-                .append(topic.title())
-                .append(
-                        "\n\n| | median | min … max | CPU, µs/op | allocation, bytes/op | longest JVM pause, ms | runs | options |\n|---|---|---|---|---|---|---|---|\n");
+        List<Column> columns = topic.kind().columns();
+        text.append("\n## %s\n\n| | median | min … max | %s | runs | options |\n|---|---|---|---|---|---|---|---|\n"
+                .formatted(topic.title(), columns.stream().map(Column::title).collect(Collectors.joining(" | "))));
         for (ResultLine run : runs) {
             Bar bar = bar(run, topic);
-            text.append("| %s | %s | %s … %s | %s | %s | %s | %s | %s |%n"
+            text.append("| %s | %s | %s … %s | %s | %s | %s |%n"
                     .formatted(
                             bar.label(),
                             BarChart.format(bar.median()),
                             BarChart.format(bar.min()),
                             BarChart.format(bar.max()),
-                            median(run, "cpu_us_op"),
-                            median(run, "alloc_b_op"),
-                            median(run, "stopped_max_ms"),
+                            columns.stream()
+                                    .map(column -> median(run, column.key()))
+                                    .collect(Collectors.joining(" | ")),
                             run.text("runs"),
                             options(run)));
         }
@@ -313,9 +430,9 @@ final class ResultsPage {
     private static Bar bar(ResultLine run, Topic topic) {
         String[] values = run.text(topic.measured()).split("\\[|\\.\\.|]");
         String peer = run.text("peer");
-        String name = run.has("protocol") ? "Consort, " + run.text("protocol") : NAMES.getOrDefault(peer, peer);
+
         return new Bar(
-                name + variant(run) + topic.kind().labelSuffix(run) + (isInHost(run) ? ", in the host" : ""),
+                name(run) + variant(run) + topic.kind().labelSuffix(run) + (isInHost(run) ? ", in the host" : ""),
                 peer.startsWith("consort") ? Category.OURS : LIMITS.contains(peer) ? Category.LIMIT : Category.OTHERS,
                 Double.parseDouble(values[1]),
                 Double.parseDouble(values[0]),
@@ -347,7 +464,8 @@ final class ResultsPage {
         List<Bar> bars = runs.stream()
                 .filter(run -> !(hasPublicApi && isInHost(run)))
                 .filter(run -> !isPipelined(run))
-                .filter(run -> topic.kind() != Kind.SILENCE
+                .filter(run -> !(run.has("groups") && run.has("warm")))
+                .filter(run -> (topic.kind() != Kind.SILENCE && topic.kind() != Kind.EARLY)
                         || topic.kind().labelSuffix(run).isEmpty())
                 .map(run -> bar(run, topic))
                 .toList();

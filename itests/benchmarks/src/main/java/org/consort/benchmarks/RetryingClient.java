@@ -39,6 +39,7 @@ final class RetryingClient {
     private final Queue<Integer> acknowledged = new ConcurrentLinkedQueue<>();
 
     private volatile long waitingSinceNanos = IDLE;
+    private volatile long restUntilNanos = Long.MIN_VALUE;
     private volatile boolean running = true;
 
     RetryingClient(ReplicatedMap map, int members, int self, int size) {
@@ -56,9 +57,14 @@ final class RetryingClient {
                 write(RETRY, Duration.ofDays(1));
                 longestNanos.accumulateAndGet(System.nanoTime() - beganNanos, Math::max);
                 waitingSinceNanos = IDLE;
-                Await.sleepUntil(beganNanos + BETWEEN_WRITES_NANOS);
+                Await.sleepUntil(Math.max(restUntilNanos, beganNanos + BETWEEN_WRITES_NANOS));
             }
         });
+    }
+
+    /** After its next write, the client does nothing until this time. */
+    void restUntil(long nanos) {
+        restUntilNanos = nanos;
     }
 
     /** Asks the client to stop, without waiting. */

@@ -33,7 +33,10 @@ record RunPlan(Product product, Work work, int size, int members, Options option
             "time",
             "faults",
             "drop",
-            "settle");
+            "settle",
+            "idle",
+            "delay",
+            "loss");
     static final int WARM_MILLIS = 5000;
 
     private static final int FAIL_WINDOW = 1 << 16;
@@ -72,6 +75,20 @@ record RunPlan(Product product, Work work, int size, int members, Options option
                 new ArrayList<>(List.of(product.word(), work.word(), String.valueOf(size), String.valueOf(members)));
         words.addAll(options.toArguments());
         return words;
+    }
+
+    /** Whether each member has its own network namespace. */
+    boolean isIsolated() {
+        return work == Work.CUT || hasSlowLinks();
+    }
+
+    boolean hasSlowLinks() {
+        return options.words().containsKey("delay") || options.words().containsKey("loss");
+    }
+
+    /** For how long nobody uses the group before a fault. */
+    long idleNanos() {
+        return options.number("idle", 0) * 1_000_000;
     }
 
     long warmNanos() {
@@ -125,7 +142,7 @@ record RunPlan(Product product, Work work, int size, int members, Options option
         return flags;
     }
 
-    private static int number(String word, int least, int most) {
+    static int number(String word, int least, int most) {
         int value;
         try {
             value = Integer.parseInt(word);

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** Bounds how many of a sender's messages are outstanding. One thread sends, one at a time delivers. */
 final class SendWindow {
 
-    private static final long MAX_PARK_NANOS = 2_000_000;
+    private static final long MAX_PARK_NANOS = 100_000_000;
 
     private final int size;
     private final AtomicLong sent = new AtomicLong();

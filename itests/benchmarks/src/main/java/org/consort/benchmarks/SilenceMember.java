@@ -13,7 +13,8 @@ import java.util.HexFormat;
  * A {@link BenchmarkMember} for {@link SilenceWork}.
  *
  * <p>Commands and answers: LEADER, YOUNGEST → true or false; FILL writes the large state, and SIZE → its mebibytes; GO
- * starts the client and STOP stops it; WAIT → its longest wait since the last WAIT; SERVE limit → when a new write was
+ * starts the client and STOP stops it; REST time suspends it until then;
+ * WAIT → its longest wait since the last WAIT; SERVE limit → when a new write was
  * acknowledged, or never; ACKNOWLEDGED, ROWS → keys.
  */
 final class SilenceMember {
@@ -59,6 +60,7 @@ final class SilenceMember {
             case "SIZE" -> adapter.largeState().orElseThrow().size();
             case "GO" -> done(client::start);
             case "STOP" -> done(client::stop);
+            case "REST" -> done(() -> client.restUntil(Long.parseLong(words[1])));
             case "WAIT" -> client.takeLongestNanos();
             case "SERVE" ->
                 client.write(SERVE_RETRY, Duration.ofMillis(Long.parseLong(words[1]))) ? System.nanoTime() : "never";

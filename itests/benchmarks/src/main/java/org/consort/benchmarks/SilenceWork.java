@@ -21,6 +21,9 @@ final class SilenceWork {
     private static final long POLL_NANOS = 200_000_000;
     private static final int NOBODY = -1;
 
+    /** Enough for the command that causes a fault, and less than any timeout. */
+    private static final long FAULT_DELAY_NANOS = 50_000_000;
+
     private final RunPlan plan;
     private final Options options;
     private final MemberProcesses members;
@@ -68,6 +71,11 @@ final class SilenceWork {
 
     private void fault() throws IOException, InterruptedException {
         int victim = victim();
+        if (plan.idleNanos() > 0) {
+            long faultNanos = System.nanoTime() + plan.idleNanos();
+            members.ask("REST", String.valueOf(faultNanos + FAULT_DELAY_NANOS));
+            Await.sleepUntil(faultNanos);
+        }
         members.ask("WAIT");
         long healedNanos = silence(victim, Duration.ofMillis(options.number("time", 3000)));
         members.send(victim, "SERVE " + options.number("limit", 24_000));

@@ -17,6 +17,10 @@ final class Summary {
     private static final List<String> MEASURED = List.of(
             "msgs_s",
             "mb_s",
+            "cpu_pct",
+            "rss_mb",
+            "private_mb",
+            "thread_count",
             "p50_us",
             "p99_us",
             "p999_us",
@@ -43,7 +47,8 @@ final class Summary {
             "other_cores");
 
     /** In a line, the parameters of the run precede its measurements. */
-    private static final List<String> FIRST_MEASURED = List.of("msgs_s", "gap_ms", "wait_ms", "pause_p50_ms", "error");
+    private static final List<String> FIRST_MEASURED =
+            List.of("msgs_s", "gap_ms", "wait_ms", "pause_p50_ms", "cpu_pct", "error");
 
     private final Map<String, Kind> kinds = new LinkedHashMap<>();
 

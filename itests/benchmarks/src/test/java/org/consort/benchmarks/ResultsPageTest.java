@@ -97,4 +97,28 @@ class ResultsPageTest {
         assertTrue(page.contains("| 500 (Consort, ring) | 200 (JGroups SEQUENCER2) | **2.5** |"), page);
         assertTrue(page.contains("| Consort, quorum | 400 |"), page);
     }
+
+    @Test
+    void idle_nodes_early_rates_and_large_groups_have_their_own_sections_also_where_consort_loses() throws Exception {
+        Path results = Files.write(
+                folder.resolve("results"),
+                List.of(
+                        "peer=consort-etcd work=idle-store cpu_pct=2.0",
+                        "peer=etcd work=idle-store cpu_pct=1.0",
+                        "peer=consort work=idle groups=100 cpu_pct=20",
+                        "peer=consort work=idle groups=100 warm=120000 cpu_pct=5",
+                        "peer=jgroups work=idle groups=100 cpu_pct=8",
+                        "peer=consort-api work=all size=1024 n=3 warm=12500 meas=5000 msgs_s=300",
+                        "peer=consort-api work=scale n=3 msgs_s=9000 wait_ms=170",
+                        "peer=consort-api work=scale n=64 msgs_s=400 wait_ms=300"));
+
+        ResultsPage.write(results, folder);
+
+        String page = Files.readString(folder.resolve("performance.md"));
+        assertTrue(page.contains("| 2.0 (Consort, etcd front end) | 1.0 (etcd) | **0.5** |"), page);
+        assertTrue(page.contains("| 20.0 (Consort, ring, after 5 s) | 8.0 (JGroups, after 5 s) | **0.4** |"), page);
+        assertTrue(page.contains("15 s after the start") && !page.contains("1 KiB: messages"), page);
+        assertTrue(page.contains("| Consort, ring | 64 | 400 | 300 | 1 |"), page);
+        assertTrue(Files.readString(folder.resolve("performance-scale.svg")).contains(">10,000</text>"));
+    }
 }

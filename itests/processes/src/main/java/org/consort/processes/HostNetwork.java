@@ -1,7 +1,13 @@
 package org.consort.processes;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * Hosts with the numbers 1 and up, whose network can fail. Each host is a Linux network namespace, and one more namespace has the switches that
@@ -21,6 +27,7 @@ public final class HostNetwork {
     private final String switches = name + "-switches";
 
     private final int size;
+    private final List<ProcessHandle> relays = new ArrayList<>();
 
     HostNetwork(int size) throws IOException, InterruptedException {
         this.size = size;
@@ -105,6 +112,25 @@ public final class HostNetwork {
 
     public void removeRateLimit(int host) throws IOException, InterruptedException {
         run("tc -n %s qdisc delete dev host%d root".formatted(switches, host));
+    }
+
+    /** From now on, each packet takes this long, or is lost. A process on each host relays them, which needs {@code python3} and limits the rate. */
+    public void degrade(Duration delay, double lossPercent) throws IOException, InterruptedException {
+        String script;
+        try (InputStream in = Objects.requireNonNull(HostNetwork.class.getResourceAsStream("slow-link.py"))) {
+            script = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+        for (int host = 1; host <= size; host++) {
+            Program relay =
+                    Program.of(prefix(host), "python3", "-c", script, address(host), delay.toMillis(), lossPercent);
+            relays.add(ProcessHandle.of(
+                            Long.parseLong(relay.run().expect(0).output().strip()))
+                    .orElseThrow());
+        }
+    }
+
+    Stream<ProcessHandle> relays() {
+        return relays.stream();
     }
 
     /** How much was sent to the host. */

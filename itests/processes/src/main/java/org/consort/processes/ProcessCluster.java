@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The processes of a test or a benchmark, on loopback or in network namespaces. Closing the cluster kills them. Not thread-safe. */
 public final class ProcessCluster implements AutoCloseable {
@@ -62,10 +63,11 @@ public final class ProcessCluster implements AutoCloseable {
         return nodes.size();
     }
 
-    /** The processes of all running nodes, and their descendants. */
+    /** The processes of all running nodes and of the network, and their descendants. */
     public List<ProcessHandle> processes() {
-        return nodes.stream()
-                .map(node -> node.process().toHandle())
+        return Stream.concat(
+                        nodes.stream().map(node -> node.process().toHandle()),
+                        network.stream().flatMap(HostNetwork::relays))
                 .filter(ProcessHandle::isAlive)
                 .flatMap(NodeProcess::withDescendants)
                 .toList();
