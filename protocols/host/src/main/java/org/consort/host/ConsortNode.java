@@ -25,6 +25,7 @@ import org.consort.host.context.HostSettings;
 import org.consort.host.context.NodeMemory;
 import org.consort.host.context.RecoveryNotes;
 import org.consort.host.context.SeedSources;
+import org.consort.host.epochs.StackValidator;
 import org.consort.host.metrics.GroupCounters;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.modules.GroupModules;
@@ -120,6 +121,7 @@ public final class ConsortNode implements Node {
         List<ModelFactory> models = models(group, own);
         HostSettings checked = HostSettings.of(group, prefixes(models));
         checkProtocol(group, checked, protocol);
+        StackValidator.checkStorage(protocol, protocolSettings(group), environment);
         GroupCounters counters = new GroupCounters();
         GroupSecurity security =
                 GroupSecurity.read(group.name(), name(), checked.security(), () -> counters.add(Count.FRAMES_FORGED));
@@ -169,7 +171,6 @@ public final class ConsortNode implements Node {
     private GroupContext context(Request request, NodeMemory.GroupMemory part) {
         String group = request.group().name();
         HostSettings.Bounds bounds = request.checked().bounds();
-
         GroupExecutors executors = new GroupExecutors(
                 new Callbacks(
                         group,

@@ -105,6 +105,7 @@ class ProtocolFailureTest {
     @Test
     void a_durable_protocol_may_fail_before_anything_is_on_disk() {
         isDurable = true;
+        cluster.network.keepsFiles = true;
         cluster.startAll("a");
         cluster.submit("a", "before");
         fails = (node, method) -> method.equals("checkpoint");

@@ -12,8 +12,10 @@ import org.consort.host.modules.GroupModules;
 import org.consort.host.modules.ProtocolStandIn;
 import org.consort.host.modules.ResolvedStack;
 import org.consort.host.network.NetworkPath;
+import org.consort.host.runtime.Environment;
 import org.consort.internal.NameSuggestions;
 import org.consort.spi.Settings;
+import org.consort.spi.protocol.ProtocolFactory;
 
 /** Checks whether a group could run on a stack at this node, with the protocols that are installed here. */
 public final class StackValidator {
@@ -54,6 +56,7 @@ public final class StackValidator {
         }
         try {
             context.guard().validate(found.get().factory(), found.get().settings(), view);
+            checkStorage(found.get().factory(), found.get().settings(), context.environment());
             boolean deletesLog = hasLog && !present.isInMemory() && !isDurable(found.get(), present);
             return deletesLog && !(isVoted && isExplicit(found.get(), present))
                     ? Optional.of("the group's log is on disk, and this stack would delete it. To keep the log, use the"
@@ -62,6 +65,18 @@ public final class StackValidator {
                     : Optional.empty();
         } catch (IllegalArgumentException e) {
             return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /**
+     * Checks that a node has a place for the log, if a protocol keeps one with these valid settings.
+     *
+     * @throws IllegalArgumentException if the log would be in a temporary directory, which many systems clear when they boot
+     */
+    public static void checkStorage(ProtocolFactory factory, Settings settings, Environment environment) {
+        if (!environment.keepsFiles() && factory.isDurable(settings)) {
+            throw new IllegalArgumentException("a durable group needs a data directory, and this node has none:"
+                    + " set NodeSettings.data or the system property consort.data");
         }
     }
 

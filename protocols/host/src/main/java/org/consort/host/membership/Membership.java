@@ -14,6 +14,7 @@ import org.consort.host.context.MembershipListener;
 import org.consort.host.context.MembershipListener.Arrival;
 import org.consort.host.context.MembershipListener.Cause;
 import org.consort.host.epochs.Epochs;
+import org.consort.host.epochs.StackValidator;
 import org.consort.host.log.LogApplier;
 import org.consort.host.modules.InstalledProtocol;
 import org.consort.host.modules.ResolvedStack;
@@ -96,9 +97,12 @@ public final class Membership {
     /** Returns true once a joiner is known to be able to run the group's protocol. After a failure it tells the user why, and tries again later. */
     public boolean prepareProtocol() {
         ResolvedStack stack = state.stack();
+        if (context.now() < prepareAgainNanos) {
+            return false;
+        }
         try {
-            return stack.factory().isDeterministic()
-                    || context.now() >= prepareAgainNanos && epochs.prepare(stack, state.view(), context.now());
+            StackValidator.checkStorage(stack.factory(), stack.settings(), context.environment());
+            return stack.factory().isDeterministic() || epochs.prepare(stack, state.view(), context.now());
         } catch (Exception | Error e) {
             String why = InstalledProtocol.describeFailure(stack.factory(), e);
             LOG.error("CONSORT-H123 group={} this node can't join: {}", context.name(), why);

@@ -41,7 +41,8 @@ public final class InstalledProtocol implements ProtocolFactory {
 
     /** Says why an instance could not be created or {@linkplain Protocol#prepare prepared}, for operators. */
     public static String describeFailure(ProtocolFactory factory, Throwable e) {
-        return describe(factory) + " can't be created: " + (e.getClass() == IOException.class ? e.getMessage() : e);
+        boolean isRefusal = e.getClass() == IOException.class || e.getClass() == IllegalArgumentException.class;
+        return describe(factory) + " can't be created: " + (isRefusal ? e.getMessage() : e);
     }
 
     /** The factory as its module provides it. */
