@@ -3,6 +3,7 @@ package org.consort.host;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,10 +19,16 @@ class IdleGroupTest {
         cluster.network.run(3_000);
     }
 
+    private long frames() {
+        return cluster.network.transports.values().stream()
+                .mapToLong(transport -> transport.frames)
+                .sum();
+    }
+
     private long framesIn(long millis) {
-        long before = cluster.network.frames;
+        long before = frames();
         cluster.network.run(millis);
-        return cluster.network.frames - before;
+        return frames() - before;
     }
 
     @ParameterizedTest
@@ -37,6 +44,22 @@ class IdleGroupTest {
         long excluding = framesIn(3_000);
         assertEquals(size - 1, cluster.group("n0").view().size());
         assertTrue(excluding <= 3 * 9 * links, excluding + " frames");
+    }
+
+    @Test
+    void entries_that_are_kept_for_a_silent_member_cause_no_additional_frames() {
+        cluster.settings = cluster.settings.with("suspicion.timeout.ms", "60000");
+        start(5);
+        cluster.transport("n4").pause();
+        cluster.network.run(2_000);
+        long usual = framesIn(5_000);
+
+        for (int i = 0; i < 100; i++) {
+            cluster.network.await("an entry", cluster.group("n0").submit(ByteBuffer.allocate(60_000))::isDone);
+        }
+        cluster.network.run(2_000);
+
+        assertEquals(usual, framesIn(5_000), usual / 10.0);
     }
 
     /** A lease lasts for 1.5 s. */

@@ -59,9 +59,6 @@ final class TestNetwork {
 
     long latencyNanos = MILLI / 10;
 
-    /** How many frames all nodes have offered. */
-    long frames;
-
     private long nowNanos = 1_000;
     private long order;
 

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /** One node's transport over a {@link TestNetwork}: small, deterministic, and true to the contract where the host's tests need it. */
 final class TestTransport implements Transport {
 
+    /** How many frames this node has offered. */
+    long frames;
+
     private final TestNetwork network;
     private final String type;
     private final String address;
@@ -296,7 +299,7 @@ final class TestTransport implements Transport {
 
         @Override
         public Offer offer(MemberId to, Frame frame) {
-            network.frames++;
+            frames++;
             if (!open) {
                 return Offer.CLOSED;
             }

@@ -36,7 +36,7 @@ public final class GroupSearch {
     private final long timeoutNanos;
     private final long foundDelayNanos;
     private Optional<Seed> asked = Optional.empty();
-    private long askedUntilNanos;
+    private long askedSinceNanos;
     private long askAgainNanos;
     private long nextRoundNanos;
     private long roundUntilNanos;
@@ -176,7 +176,7 @@ public final class GroupSearch {
         for (Seed seed : seeds.all()) {
             if (seed.status == Status.FOUND && isLinked(seed)) {
                 asked = Optional.of(seed);
-                askedUntilNanos = nowNanos + timeoutNanos;
+                askedSinceNanos = nowNanos;
                 askAgainNanos = nowNanos;
                 return due(seed, nowNanos);
             }
@@ -185,14 +185,28 @@ public final class GroupSearch {
     }
 
     private Optional<Seed> due(Seed seed, long nowNanos) {
-        if (nowNanos >= askedUntilNanos) {
+        if (nowNanos - askedSinceNanos >= timeoutNanos) {
             seed.update(Status.SILENT, seed.id.orElseThrow() + " was asked and did not answer");
         } else if (nowNanos >= askAgainNanos) {
             // The other side has to link back before it can answer, and the request or the response may be lost.
-            askAgainNanos = nowNanos + retryNanos / 4;
+            // The interval doubles, because that node may only be busy with the requests of many others.
+            askAgainNanos = nowNanos + Math.max(retryNanos / 4, nowNanos - askedSinceNanos);
             return Optional.of(seed);
         }
         return Optional.empty();
+    }
+
+    /** Called before the answer of a node is recorded. Extends the round for the nodes that wait for their turn, however many they are. */
+    public void answered(Seed seed, long nowNanos) {
+        if (seed.status != Status.FOUND) {
+            return;
+        }
+        for (Seed waiting : seeds.all()) {
+            if (waiting != seed && waiting.status == Status.FOUND) {
+                roundUntilNanos = Math.max(roundUntilNanos, nowNanos + timeoutNanos);
+                waiting.id.map(peers::find).ifPresent(peer -> peers.lease(peer.id, peer.path(), "", roundUntilNanos));
+            }
+        }
     }
 
     private boolean isLinked(Seed seed) {

@@ -32,7 +32,7 @@ public final class LogRetention implements MembershipListener {
     private static final long ABSENCE_FACTOR = 150;
 
     private static final int ABSENT_LIMIT = 64;
-    private static final long LONG_BYTES = 1L << 22;
+    private static final long REPORT_BYTES = 1L << 22;
     private static final long MARGIN_BYTES = 1L << 24;
 
     /** What is known about another node. */
@@ -69,6 +69,7 @@ public final class LogRetention implements MembershipListener {
     private final Map<MemberId, Long> referred = new HashMap<>();
 
     private volatile long heldBytes;
+    private long unreportedBytes;
     private long joinedIndex;
     private long epochIndex;
 
@@ -98,6 +99,7 @@ public final class LogRetention implements MembershipListener {
         if (bursts.overflows(block.length(), context.now()) && !isAnyAbsent && !state.isDurable()) {
             restart();
         } else {
+            unreportedBytes += block.length();
             log.append(block, state.lastIndex(), state.lineage().history());
         }
     }
@@ -206,9 +208,13 @@ public final class LogRetention implements MembershipListener {
                         > ABSENCE_FACTOR * context.settings().timing().suspicionNanos();
     }
 
-    /** Whether so much is kept that members should report their progress more often. */
-    public boolean needsFrequentReports() {
-        return log.heldBytes() > LONG_BYTES + marginBytes();
+    /** True each time that this member has applied so much that it should report its progress before the next heartbeat. */
+    public boolean takeReportDue() {
+        boolean isDue = unreportedBytes >= REPORT_BYTES;
+        if (isDue) {
+            unreportedBytes = 0;
+        }
+        return isDue;
     }
 
     /** The memory that the recent log used at the last tick, in bytes. Any thread. */

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
@@ -69,6 +71,11 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     private final Callbacks callbacks;
     private final long silenceLimitNanos;
     private final EarlyFrames early = new EarlyFrames(EARLY_LIMIT_BYTES);
+
+    /** The members that were asked for a link in this heartbeat interval. Asking at every tick would flood a group that many nodes join. */
+    private final Set<MemberId> approached = new HashSet<>();
+
+    private long approachAgainNanos = Long.MIN_VALUE;
     private @Nullable ChunkReceiver stream;
     private long transfer = NO_TRANSFER;
     private long heardNanos;
@@ -422,11 +429,17 @@ public final class StateReceiver implements ChunkReceiver.Owner {
 
     /** Links with all members, and tells the sponsor when this node is ready. */
     private void connectAndReportReady(ChunkReceiver from, long nowNanos) {
+        if (nowNanos >= approachAgainNanos) {
+            approachAgainNanos = nowNanos + context.settings().timing().heartbeatNanos();
+            approached.clear();
+        }
         List<String> missing = new ArrayList<>();
         for (Member member : state.findView().orElseThrow().members()) {
             PeerSummary peer =
                     peers.lease(member.id(), state.mainPath(), state.addressOf(member), nowNanos + silenceLimitNanos);
-            if (peer.isOutboundUp()) {
+            if (!peer.isOutboundUp()) {
+                approached.remove(member.id());
+            } else if (approached.add(member.id())) {
                 ByteWriter body = new ByteWriter().putText(peer.path().address);
                 peers.send(member.id(), FrameKind.APPROACH, body, nowNanos);
             }

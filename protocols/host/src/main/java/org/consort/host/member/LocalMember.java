@@ -795,7 +795,7 @@ public final class LocalMember {
 
     private void trimRecentLog(long now) {
         retention.tick(now);
-        if (retention.needsFrequentReports()) {
+        if (retention.takeReportDue()) {
             // The others keep as much, and can drop it when they hear how far this member is.
             heartbeats.sendNow();
         }

@@ -1,0 +1,49 @@
+package org.consort.host;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.consort.Group;
+import org.junit.jupiter.api.Test;
+
+/** Many nodes that start at once. */
+class MassJoinTest {
+
+    /** A node asks one seed after the other, which here takes longer than it waits for a silent one. */
+    @Test
+    void many_distant_seeds_form_a_group() {
+        String[] names = names(24);
+        TestCluster cluster = new TestCluster(names);
+        cluster.network.latencyNanos = 50 * TestNetwork.MILLI;
+
+        Stream.of(names).forEach(cluster::start);
+        cluster.network.run(20_000);
+
+        for (Group group : cluster.groups.values()) {
+            assertEquals(Group.State.ACTIVE, group.state(), group.stateDetail());
+            assertEquals(names.length, group.view().size());
+        }
+    }
+
+    @Test
+    void a_joiner_that_waits_sends_few_frames_to_each_member() {
+        int members = 16;
+        TestCluster cluster = new TestCluster("n0");
+        cluster.startAll(names(members));
+        cluster.network.cut("at-late", "at-n9");
+        Group joiner = cluster.start("late");
+        cluster.network.await("the links", () -> joiner.stateDetail().contains("waiting for links"));
+
+        long frames = cluster.transport("late").frames;
+        cluster.network.run(1_000);
+        frames = cluster.transport("late").frames - frames;
+
+        assertTrue(frames <= 20 * members, frames + " frames");
+    }
+
+    private static String[] names(int count) {
+        return IntStream.range(0, count).mapToObj(i -> "n" + i).toArray(String[]::new);
+    }
+}
