@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.SynchronousQueue;
 import java.util.stream.Stream;
 import org.consort.processes.Await;
 import org.osgi.framework.Bundle;
@@ -48,11 +49,19 @@ final class LeakCheck {
         return loaders.stream().filter(loader -> loader.get() != null).count();
     }
 
-    /** Without the threads that groups borrow, which come and go with the load. */
+    /** Without the threads that wait in a node's pool, which come and go with the load. */
     private static long threads() {
-        return names().stream()
-                .filter(name -> !name.matches("consort-.*-(callbacks|transfer|records|storage)"))
+        return Thread.getAllStackTraces().entrySet().stream()
+                .filter(thread -> !isUnused(thread.getKey(), thread.getValue()))
                 .count();
+    }
+
+    /** A timed wait ends the thread if no task arrives. */
+    private static boolean isUnused(Thread thread, StackTraceElement[] stack) {
+        return thread.getName().matches("consort-.*-(callbacks|transfer|records|storage)")
+                && Stream.of(stack)
+                        .anyMatch(frame -> frame.getClassName().equals(SynchronousQueue.class.getName())
+                                && frame.getMethodName().equals("poll"));
     }
 
     private static long files() throws IOException {
