@@ -2,7 +2,6 @@ package org.consort.benchmarks;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -15,7 +14,6 @@ import org.consort.Node;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.Receipt;
-import org.consort.processes.Await;
 
 /**
  * Consort as an application without a model uses it: submits to the group, and listens on the thread for callbacks. With
@@ -23,18 +21,18 @@ import org.consort.processes.Await;
  */
 final class ConsortApiAdapter implements ProductAdapter {
 
-    private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(45);
-
     private final Node node;
     private final Group group;
 
     ConsortApiAdapter(MemberLocation location, Sink sink) throws ExecutionException, InterruptedException, IOException {
+        location.awaitTurn();
         node = Node.start(ConsortSettings.node(location));
         group = node.join(ConsortSettings.group(location, location.options().text("protocol", "ring")));
         long slowNanos = location.index() == 0 ? location.options().number("slow", 0) * 1000 : 0;
         group.listen(new DeliveryListener(sink, slowNanos));
         group.joined().get();
-        Await.until(STARTUP_TIMEOUT, "a view of all", () -> group.view().size() == location.members());
+        location.passTurn();
+        location.await("a view of all", () -> group.view().size() == location.members());
     }
 
     @Override

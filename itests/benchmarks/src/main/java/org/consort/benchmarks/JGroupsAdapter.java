@@ -2,8 +2,6 @@ package org.consort.benchmarks;
 
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import org.consort.processes.Await;
 import org.jgroups.BytesMessage;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
@@ -12,8 +10,6 @@ import org.jgroups.util.MessageBatch;
 
 /** JGroups with total order: the shipped TCP stack, with SEQUENCER or SEQUENCER2 where sequencer.xml has it. */
 final class JGroupsAdapter implements ProductAdapter {
-
-    private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(30);
 
     private final JChannel channel;
 
@@ -26,7 +22,7 @@ final class JGroupsAdapter implements ProductAdapter {
         location.awaitTurn();
         channel.connect("bench" + location.basePort());
         location.passTurn();
-        Await.until(STARTUP_TIMEOUT, "a view of all", () -> channel.getView().size() == location.members());
+        location.await("a view of all", () -> channel.getView().size() == location.members());
         JGroupsStack.settle();
     }
 

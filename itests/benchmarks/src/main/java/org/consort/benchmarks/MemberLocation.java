@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import org.consort.processes.Await;
 import org.consort.processes.HostNetwork;
 
@@ -55,9 +56,13 @@ record MemberLocation(int index, int members, int basePort, Path folder, Options
     /** Waits until the members before this one have passed their turn: for products that merge slowly if all start at once. */
     void awaitTurn() {
         if (index > 0) {
-            Await.until(
-                    Duration.ofSeconds(30), "member " + (index - 1) + " to join", () -> Files.exists(turn(index - 1)));
+            await("member " + (index - 1) + " to join", () -> Files.exists(turn(index - 1)));
         }
+    }
+
+    /** Waits for a step of the startup. All members may wait at once, so they check less often in a large group. */
+    void await(String what, Callable<Boolean> condition) {
+        Await.until(Duration.ofSeconds(120), Duration.ofMillis(4L * members), what, condition);
     }
 
     /** Lets the next member start. */

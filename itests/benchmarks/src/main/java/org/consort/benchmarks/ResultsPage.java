@@ -80,7 +80,7 @@ final class ResultsPage {
               [the ratios within one batch](../internals/benchmarks.md#throughput).
             - **Idle nodes** ran with the JVM's defaults. Their figures include Consort's crash reporter, a second JVM. Resident
               memory counts the JDK's files once for each JVM, although they are shared; private memory leaves them out.
-            - **JVMs.** Under load, each had 1 GiB of pre-touched heap and used G1. Otherwise the products ran with their defaults,
+            - **JVMs.** With three members under load, each had 1 GiB of pre-touched heap and used G1. Otherwise the products ran with their defaults,
               except for the options in the last column.
             - **Two cores.** All three members shared them. With a core for each thread, products that busy-poll would
               gain more than the others.
@@ -102,7 +102,7 @@ final class ResultsPage {
 
             All members send 1 KiB. Then the group rests, its leader gets SIGSTOP, and one member sends a message. All members
             [share the same cores](../internals/benchmarks.md#large-groups), so twice the members can at best order half the messages.
-            JGroups waits 40 s for a member that hangs, so its wait is not shown.
+            JGroups waits 40 s for a member that hangs, so its wait is not shown. These JVMs had 2 to 6 GiB of heap, and limited inlining.
 
             ![Throughput and failover time by the size of the group](performance-scale.svg)
 
@@ -111,6 +111,9 @@ final class ResultsPage {
             """;
 
     private static final String MEMBERS = "3";
+
+    /** The middle of an early measurement. */
+    private static final long EARLY_MILLIS = 15_000;
 
     /** The hardware limits, which no product can exceed. */
     private static final List<String> LIMITS = List.of("ring", "raw");
@@ -163,7 +166,7 @@ final class ResultsPage {
             if (run.has("delay") || run.has("loss")) {
                 return run.has("rate") ? LOSSY_PACED : LOSSY;
             }
-            if (run.text("warm").equals("12500") && run.text("meas").equals("5000")) {
+            if (run.has("warm") && run.has("meas") && run.count("warm") + run.count("meas") / 2 == EARLY_MILLIS) {
                 return EARLY;
             }
             if (run.text("disk").equals("yes")) {
@@ -296,23 +299,25 @@ final class ResultsPage {
     private String scale(Path folder) throws IOException {
         List<Point> points = new ArrayList<>();
         StringBuilder rows = new StringBuilder();
-        for (ResultLine run : summary.lines().stream().map(ResultLine::parse).toList()) {
-            if (run.text("work").equals("scale") && run.has("msgs_s")) {
-                OptionalDouble wait = run.has("wait_ms")
-                        ? OptionalDouble.of(Double.parseDouble(median(run, "wait_ms")))
-                        : OptionalDouble.empty();
-                Point point =
-                        new Point(name(run), (int) run.count("n"), Double.parseDouble(median(run, "msgs_s")), wait);
-                points.add(point);
-                rows.append("| %s | %d | %s | %s | %s | %s |%n"
-                        .formatted(
-                                point.product(),
-                                point.members(),
-                                BarChart.format(point.rate()),
-                                wait.isPresent() ? BarChart.format(wait.getAsDouble()) : "",
-                                run.text("runs"),
-                                options(run)));
-            }
+        List<ResultLine> runs = summary.lines().stream()
+                .map(ResultLine::parse)
+                .filter(run -> run.text("work").equals("scale") && run.has("msgs_s"))
+                .sorted(Comparator.comparing(ResultsPage::name).thenComparingLong(run -> run.count("n")))
+                .toList();
+        for (ResultLine run : runs) {
+            OptionalDouble wait = run.has("wait_ms")
+                    ? OptionalDouble.of(Double.parseDouble(median(run, "wait_ms")))
+                    : OptionalDouble.empty();
+            Point point = new Point(name(run), (int) run.count("n"), Double.parseDouble(median(run, "msgs_s")), wait);
+            points.add(point);
+            rows.append("| %s | %d | %s | %s | %s | %s |%n"
+                    .formatted(
+                            point.product(),
+                            point.members(),
+                            BarChart.format(point.rate()),
+                            wait.isPresent() ? BarChart.format(wait.getAsDouble()) : "",
+                            run.text("runs"),
+                            options(run)));
         }
         if (points.isEmpty()) {
             return "";

@@ -46,7 +46,8 @@ final class ScaleRun {
         this.words = words;
         this.product = Product.named(words.get(0));
         this.members = RunPlan.number(words.get(1), 3, 64);
-        this.options = Options.of(words.subList(2, words.size())).only("warm", "meas", "protocol", "heartbeat.ms");
+        this.options = Options.of(words.subList(2, words.size()))
+                .only("warm", "meas", "protocol", "heartbeat.ms", "suspicion.timeout.ms");
     }
 
     ResultLine run(RunFolders folders) throws IOException, InterruptedException {

@@ -31,7 +31,12 @@ public final class Await {
 
     /** The same with another timeout. */
     public static void until(Duration limit, String what, Callable<Boolean> condition) {
-        if (!poll(limit, Duration.ofMillis(5), condition)) {
+        until(limit, Duration.ofMillis(5), what, condition);
+    }
+
+    /** The same with another interval between two checks. */
+    public static void until(Duration limit, Duration interval, String what, Callable<Boolean> condition) {
+        if (!poll(limit, interval, condition)) {
             throw timeout(limit, what);
         }
     }
