@@ -133,7 +133,6 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         if (JoinReminder.isNeeded()) {
             new JoinReminder(this, host.environment(), System.err).begin();
         }
-
         var unused = status.joined().thenRun(() -> JvmWarmup.startAll(host.modules(), host.environment()));
         openMember(List.of());
     }

@@ -105,7 +105,6 @@ final class JvmWarmup {
     /** A failure only costs time later. A bundle that is updated meanwhile causes a {@link LinkageError}. */
     static void tryRun(ProtocolFactory factory) {
         try {
-
             if (factory.isDeterministic()) {
                 new JvmWarmup(factory).run();
             }

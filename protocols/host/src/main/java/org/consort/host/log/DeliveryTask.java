@@ -36,7 +36,6 @@ public final class DeliveryTask implements Runnable {
     private int copiedFrom;
     private int[] messages = new int[0];
     private int messageCount;
-
     private byte @Nullable [] large;
     private int largeAt;
     private boolean largeOnce;
@@ -92,11 +91,9 @@ public final class DeliveryTask implements Runnable {
             copy = ByteBuffer.wrap(bytes);
             messages = new int[3 * block.entries()];
         }
-
         messages[messageCount++] = position;
         messages[messageCount++] = offset + Entries.HEADER - copiedFrom;
         int length = Entries.length(block.slab().bytes(), offset);
-
         // A negative length means that an id precedes the message.
         messages[messageCount++] =
                 Entries.target(block.slab().bytes(), offset) == Entries.ONCE_TARGET ? -length : length;
@@ -153,7 +150,7 @@ public final class DeliveryTask implements Runnable {
         Optional<String> id = once ? Optional.of(id(payload)) : Optional.empty();
         Message message = new Message(sender, level, receipt(position), once ? payload.slice() : payload, id);
         for (int i = 0; i < listeners.size(); i++) {
-            Listeners.deliver(listeners.get(i), message);
+            Listeners.call(listeners.get(i), listener -> listener.onMessage(message));
         }
     }
 

@@ -46,7 +46,6 @@ final class DutyCycle {
     private final long tickNanos;
     private final long joinTickNanos;
     private final long idleTickNanos;
-    private boolean isIdle;
     private long activeNanos;
     private boolean inCycle;
     private long nextTickNanos;
@@ -86,10 +85,7 @@ final class DutyCycle {
         work.afterBurst(now);
         if (context.takeActive()) {
             activeNanos = now;
-            if (isIdle) {
-                isIdle = false;
-                nextTickNanos = Math.min(nextTickNanos, tickAfter(now, tickNanos));
-            }
+            nextTickNanos = Math.min(nextTickNanos, tickAfter(now, tickNanos));
         }
         arm();
     }
@@ -104,7 +100,7 @@ final class DutyCycle {
             tickedNanos = now;
             thread = Thread.currentThread();
             work.tick(now, lateNanos);
-            isIdle =
+            boolean isIdle =
                     now - activeNanos > ACTIVE_TICKS * tickNanos && work.isSettled(now - idleTickNanos + tickNanos / 2);
             if (isIdle) {
                 nextTickNanos = tickAfter(now, idleTickNanos);

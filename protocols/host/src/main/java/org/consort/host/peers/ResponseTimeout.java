@@ -15,9 +15,7 @@ public final class ResponseTimeout {
 
     private final long minNanos;
     private final long maxNanos;
-
     private boolean ticked;
-
     private long lastCollectionNanos;
     private long lastProcessorNanos;
     private long periodEndNanos = Long.MIN_VALUE;
@@ -61,7 +59,6 @@ public final class ResponseTimeout {
             currentNanos = Math.max(currentNanos, Math.max(forDelay, forCollection));
         }
         ticked = true;
-
         lastCollectionNanos = collectionNanos;
         lastProcessorNanos = processorNanos;
         return ownNanos() > before;

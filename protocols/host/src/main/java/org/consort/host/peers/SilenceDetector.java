@@ -64,7 +64,6 @@ public final class SilenceDetector {
     private final long timeoutNanos;
     private final long tickNanos;
     private final Listener listener;
-
     private long ownPauses;
 
     /**
@@ -76,7 +75,6 @@ public final class SilenceDetector {
     public SilenceDetector(long timeoutNanos, long tickNanos, Listener listener) {
         this.timeoutNanos = timeoutNanos;
         this.tickNanos = tickNanos;
-
         this.listener = listener;
     }
 

@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.consort.Group;
 import org.consort.GroupListener;
-import org.consort.Message;
 import org.consort.Registration;
 import org.consort.View;
 import org.slf4j.Logger;
@@ -101,20 +100,7 @@ public final class Listeners {
         try {
             call.accept(listener);
         } catch (Throwable e) {
-            failed(e);
+            LOG.error("CONSORT-H102 a group listener failed; the group continues", e);
         }
-    }
-
-    /** Like {@link #call}, for a message. It allocates nothing. */
-    public static void deliver(GroupListener listener, Message message) {
-        try {
-            listener.onMessage(message);
-        } catch (Throwable e) {
-            failed(e);
-        }
-    }
-
-    private static void failed(Throwable e) {
-        LOG.error("CONSORT-H102 a group listener failed; the group continues", e);
     }
 }
