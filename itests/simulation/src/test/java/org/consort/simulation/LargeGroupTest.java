@@ -115,6 +115,18 @@ class LargeGroupTest {
     }
 
     @Test
+    void a_leader_keeps_asking_a_follower_that_has_not_confirmed_an_entry() {
+        ProtocolSim sim = started("quorum", 3);
+        sim.inject(new Fault.Pause("c", 10_000));
+        assertDelivers(sim, List.of("a", "b"), 400);
+        run(sim, 600, () -> false);
+
+        long before = frames(sim);
+
+        assertTrue(run(sim, 200, () -> frames(sim) > before));
+    }
+
+    @Test
     void a_quiescent_leader_that_has_stepped_down_wakes_the_others() {
         ProtocolSim sim = started("quorum", 5);
         run(sim, 1_000, () -> false);

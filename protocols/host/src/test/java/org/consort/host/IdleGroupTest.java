@@ -83,11 +83,35 @@ class IdleGroupTest {
 
         cluster.submit("n1", "wake up");
 
+        assertUsualTick("n0", "n1", "n2");
+    }
+
+    @Test
+    void a_missing_heartbeat_restores_the_usual_tick() {
+        start(3);
+        cluster.transport("n2").pause();
+        cluster.network.run(900);
+
+        assertUsualTick("n0", "n1");
+    }
+
+    /** A new process at the first seed listens for members only briefly before it founds a group. */
+    @Test
+    void members_keep_the_usual_tick_while_the_first_seed_is_missing() {
+        start(3);
+        cluster.network.await("the departure", cluster.group("n0").leave()::isDone);
+        cluster.nodes.get("n0").close();
+        cluster.network.run(60_000);
+
+        assertUsualTick("n1", "n2");
+    }
+
+    private void assertUsualTick(String... names) {
         for (int i = 0; i < 5; i++) {
             cluster.network.run(110);
-            cluster.groups
-                    .values()
-                    .forEach(group -> assertTrue(group.status().threadSilence().toMillis() <= 100));
+            for (String name : names) {
+                assertTrue(cluster.group(name).status().threadSilence().toMillis() <= 100, name);
+            }
         }
     }
 }
