@@ -3,6 +3,7 @@ package org.consort.host;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.consort.Group;
@@ -28,6 +29,23 @@ class MassJoinTest {
     }
 
     @Test
+    void seeds_that_never_answer_do_not_hide_those_behind_them() {
+        TestCluster cluster = new TestCluster("n0");
+        cluster.startAll("n0");
+        cluster.settings = cluster.settings.seeds("at-nobody");
+        for (String mute : List.of("x", "y", "z")) {
+            cluster.start(mute);
+            cluster.network.refuse("at-" + mute, "at-late");
+        }
+
+        cluster.settings = cluster.settings.seeds("at-x", "at-y", "at-z", "at-n0");
+        Group joiner = cluster.start("late");
+        cluster.network.run(10_000);
+
+        assertEquals(Group.State.ACTIVE, joiner.state(), joiner.stateDetail());
+    }
+
+    @Test
     void a_joiner_that_waits_sends_few_frames_to_each_member() {
         int members = 16;
         TestCluster cluster = new TestCluster("n0");
@@ -40,7 +58,7 @@ class MassJoinTest {
         cluster.network.run(1_000);
         frames = cluster.transport("late").frames - frames;
 
-        assertTrue(frames <= 20 * members, frames + " frames");
+        assertTrue(frames <= 20L * members, frames + " frames");
     }
 
     private static String[] names(int count) {

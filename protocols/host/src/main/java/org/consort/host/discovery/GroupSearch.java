@@ -1,6 +1,7 @@
 package org.consort.host.discovery;
 
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +37,7 @@ public final class GroupSearch {
     private final long timeoutNanos;
     private final long foundDelayNanos;
     private Optional<Seed> asked = Optional.empty();
+    private final Set<Seed> askedInRound = new HashSet<>();
     private long askedSinceNanos;
     private long askAgainNanos;
     private long nextRoundNanos;
@@ -117,6 +119,7 @@ public final class GroupSearch {
         if (discovery.looksUp()) {
             lookUp();
         }
+        askedInRound.clear();
         seeds.newRound();
         for (Seed seed : seeds.all()) {
             if (seed.status == Status.OPEN) {
@@ -173,15 +176,21 @@ public final class GroupSearch {
         if (asked.isPresent() && asked.get().status == Status.FOUND) {
             return due(asked.get(), nowNanos);
         }
-        for (Seed seed : seeds.all()) {
-            if (seed.status == Status.FOUND && isLinked(seed)) {
-                asked = Optional.of(seed);
-                askedSinceNanos = nowNanos;
-                askAgainNanos = nowNanos;
-                return due(seed, nowNanos);
-            }
+        // A silent seed can get further turns. They come last, and don't extend the round.
+        return seeds.all().stream()
+                .filter(seed -> seed.status == Status.FOUND && isLinked(seed))
+                .min(Comparator.comparing(askedInRound::contains))
+                .flatMap(seed -> beginTurn(seed, nowNanos));
+    }
+
+    private Optional<Seed> beginTurn(Seed seed, long nowNanos) {
+        if (askedInRound.add(seed)) {
+            extendRound(nowNanos);
         }
-        return Optional.empty();
+        asked = Optional.of(seed);
+        askedSinceNanos = nowNanos;
+        askAgainNanos = nowNanos;
+        return due(seed, nowNanos);
     }
 
     private Optional<Seed> due(Seed seed, long nowNanos) {
@@ -190,21 +199,18 @@ public final class GroupSearch {
         } else if (nowNanos >= askAgainNanos) {
             // The other side has to link back before it can answer, and the request or the response may be lost.
             // The interval doubles, because that node may only be busy with the requests of many others.
-            askAgainNanos = nowNanos + Math.max(retryNanos / 4, nowNanos - askedSinceNanos);
+            askAgainNanos = nowNanos + Math.max(retryNanos / 4, Math.min(2 * retryNanos, nowNanos - askedSinceNanos));
             return Optional.of(seed);
         }
         return Optional.empty();
     }
 
-    /** Called before the answer of a node is recorded. Extends the round for the nodes that wait for their turn, however many they are. */
-    public void answered(Seed seed, long nowNanos) {
-        if (seed.status != Status.FOUND) {
-            return;
-        }
-        for (Seed waiting : seeds.all()) {
-            if (waiting != seed && waiting.status == Status.FOUND) {
-                roundUntilNanos = Math.max(roundUntilNanos, nowNanos + timeoutNanos);
-                waiting.id.map(peers::find).ifPresent(peer -> peers.lease(peer.id, peer.path(), "", roundUntilNanos));
+    /** Leaves time for one more node after the current one, however many wait for their turn. */
+    private void extendRound(long nowNanos) {
+        roundUntilNanos = nowNanos + 2 * timeoutNanos;
+        for (Seed seed : seeds.all()) {
+            if (seed.status == Status.FOUND) {
+                seed.id.map(peers::find).ifPresent(peer -> peers.lease(peer.id, peer.path(), "", roundUntilNanos));
             }
         }
     }

@@ -177,7 +177,6 @@ public final class Joiner {
         if (context.phase() != Phase.JOINING || receiver != null || isRestoring() || seed.isEmpty()) {
             return;
         }
-        search.answered(seed.get(), nowNanos);
         search.learnFrom(response);
         recovery.onOtherCopy(from, response.copy());
         if (response.verdict() != JoinResponse.Verdict.REFUSED) {
