@@ -66,7 +66,7 @@ public record NodeSettings(
         return new NodeSettings(name, properties, transports, enabled, data);
     }
 
-    /** Returns a copy with a data directory. Nodes with different names can share one. */
+    /** Returns a copy with a data directory, which durable groups require. Nodes with different names can share one. */
     public NodeSettings data(Path directory) {
         return new NodeSettings(name, properties, transports, shutdownHook, Optional.of(directory));
     }

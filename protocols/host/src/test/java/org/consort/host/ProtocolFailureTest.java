@@ -116,6 +116,25 @@ class ProtocolFailureTest {
         assertContinuesWith("sequencer", "before");
     }
 
+    @Test
+    void a_joiner_that_was_ready_for_the_previous_stack_is_not_admitted_to_one_that_it_cannot_run() {
+        isDurable = true;
+        cluster.network.keepsFiles = true;
+        cluster.startAll("a");
+        cluster.network.keepsFiles = false;
+        cluster.network.latencyNanos = 40 * TestNetwork.MILLI;
+        Group joiner = cluster.start("b");
+        cluster.network.await("readiness", () -> joiner.stateDetail().contains("caught up and connected"));
+        // The sponsor records the joiner at its first request, and would admit it at the next.
+        cluster.network.run(41);
+
+        var unused = cluster.group("a").changeStack(FAULTY);
+        cluster.network.run(3_000);
+
+        assertTrue(joiner.stateDetail().contains("needs a data directory"), joiner.stateDetail());
+        assertEquals(1, cluster.group("a").view().number());
+    }
+
     /** After 10.5 s, the members are about to leave because of the model. */
     @ParameterizedTest
     @ValueSource(ints = {0, 10_500})

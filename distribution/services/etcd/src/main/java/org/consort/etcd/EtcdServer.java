@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
  * Serves one table of a group's database to clients of etcd's v3 API. Start one at each member that clients should reach.
  *
  * <pre>{@code
+ * Node node = Node.start(NodeSettings.named("a").data(directory));
  * Group group = node.join(EtcdServer.durable(GroupSettings.named("main").seeds(seeds)));
  * try (EtcdServer server = EtcdServer.start(group, Map.of("port", "2379"))) {
  *     ...
@@ -133,7 +134,7 @@ public final class EtcdServer implements AutoCloseable {
         }
     }
 
-    /** Returns a copy of a group's settings with etcd's durability: the quorum protocol, with its log on disk. */
+    /** Returns a copy of a group's settings with etcd's durability: the quorum protocol, with its log on disk. The node needs a data directory. */
     public static GroupSettings durable(GroupSettings settings) {
         return settings.protocol("quorum").with("quorum.storage", "durable");
     }

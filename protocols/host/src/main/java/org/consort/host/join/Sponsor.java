@@ -308,12 +308,15 @@ public final class Sponsor implements MembershipListener {
             return;
         }
         long transfer = in.getLong();
+        long epoch = in.getLong();
         in.atEnd();
         StateSender outgoing = transferOf(from, transfer, nowNanos);
         if (outgoing == null || outgoing.transfer != transfer) {
             return;
         }
-        if (outgoing.hasCaughtUp(nowNanos)
+        // The joiner has not voted on a later stack, and may be unable to run it.
+        if (epoch == state.epoch()
+                && outgoing.hasCaughtUp(nowNanos)
                 && !state.view().contains(from)
                 && state.view().member(from.name()).isEmpty()) {
             if (admission.refusedByProtocol(outgoing.joiner, state.view()).isPresent()) {

@@ -465,7 +465,8 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             hasSentReady = true;
 
             context.explain("caught up and connected; waiting for a view that includes this node");
-            peers.send(sponsor, FrameKind.READY, new ByteWriter().putLong(transfer), nowNanos);
+            peers.send(
+                    sponsor, FrameKind.READY, new ByteWriter().putLong(transfer).putLong(state.epoch()), nowNanos);
         }
     }
 

@@ -27,7 +27,7 @@ public final class FrameKind {
     public static final int CHUNK = 8;
     /** How far the joiner is: [long transfer][long received][long processed][int requests to send again so far][long from where]. */
     public static final int CREDIT = 9;
-    /** The joiner has caught up and has links both ways with everybody: [long transfer]. */
+    /** The joiner has caught up and has links both ways with everybody: [long transfer][long epoch]. */
     public static final int READY = 10;
     /** A node without a link from the receiver asks for one: [text address]. */
     public static final int APPROACH = 11;
