@@ -28,6 +28,7 @@ public final class HostNetwork {
 
     private final int size;
     private final List<ProcessHandle> relays = new ArrayList<>();
+    private volatile boolean isClosed;
 
     HostNetwork(int size) throws IOException, InterruptedException {
         this.size = size;
@@ -200,6 +201,9 @@ public final class HostNetwork {
 
     /** Ends all processes on the hosts, and removes the network. */
     void close() {
+        if (isClosed) {
+            return;
+        }
         try {
             run("""
                 for one in $(ip netns list | grep -o '^%s[^ ]*'); do
@@ -207,6 +211,7 @@ public final class HostNetwork {
                     ip netns delete $one
                 done
                 """.formatted(name));
+            isClosed = true;
         } catch (IOException | InterruptedException e) {
             throw new IllegalStateException("cannot remove the namespaces " + name, e);
         }
