@@ -103,7 +103,8 @@ final class ResultsPage {
             All members send 1 KiB. Then the group rests, its leader gets SIGSTOP, and one member sends a message. All members
             [share the same cores](../internals/benchmarks.md#large-groups), so twice the members can at best order half the messages.
             JGroups waits 40 s for a member that hangs, so its wait is not shown. These JVMs had 2 to 6 GiB of heap, and limited inlining.
-            64 members overload two cores. With simulated machines, the wait is [at most 400 ms](guarantees.md#when-a-member-hangs) at every size.
+            64 members overload two cores, and their longer suspicion timeout raises the response timeout to 1.5 s.
+            With simulated machines and the defaults, the wait is [at most 400 ms](guarantees.md#when-a-member-hangs) at every size.
 
             ![Throughput and failover time by the size of the group](performance-scale.svg)
 
