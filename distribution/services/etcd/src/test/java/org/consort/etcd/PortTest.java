@@ -292,11 +292,7 @@ class PortTest extends ThreeServers {
                 assertEquals(1, careful.range(TestClient.rangeOf("k", "")).getCount());
             }
 
-            assertEquals(
-                    Status.Code.UNAVAILABLE,
-                    assertThrows(StatusRuntimeException.class, idle::next)
-                            .getStatus()
-                            .getCode());
+            TestClient.assertDisconnected(idle::next);
         }
     }
 
@@ -314,11 +310,7 @@ class PortTest extends ThreeServers {
                 careful.range(TestClient.rangeOf("k", "").setSerializable(true));
             }
 
-            assertEquals(
-                    Status.Code.UNAVAILABLE,
-                    assertThrows(StatusRuntimeException.class, first::next)
-                            .getStatus()
-                            .getCode());
+            TestClient.assertDisconnected(first::next);
         }
     }
 
@@ -374,11 +366,7 @@ class PortTest extends ThreeServers {
                                 tls.keyManager(certificate.toFile(), key.toFile())
                                         .build())
                         .build())) {
-            assertEquals(
-                    Status.Code.UNAVAILABLE,
-                    assertThrows(StatusRuntimeException.class, () -> anonymous.put("k", "v"))
-                            .getStatus()
-                            .getCode());
+            TestClient.assertDisconnected(() -> anonymous.put("k", "v"));
             known.put("k", "v");
         }
     }

@@ -2,6 +2,7 @@ package org.consort.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -14,6 +15,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.lite.ProtoLiteUtils;
+import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
@@ -70,6 +72,17 @@ final class TestClient implements AutoCloseable {
     static void assertFails(EtcdError error, Executable request) {
         Status status = assertThrows(StatusRuntimeException.class, request).getStatus();
         assertEquals(error.status().toString(), status.withCause(null).toString());
+    }
+
+    /**
+     * Asserts that a call ends because the server has closed the connection. gRPC's client reports UNKNOWN instead of UNAVAILABLE if it
+     * finds out by writing to the closed channel. A status from the server never has a cause.
+     */
+    static void assertDisconnected(Executable request) {
+        Status status = assertThrows(StatusRuntimeException.class, request).getStatus();
+        assertTrue(
+                status.getCode() == Status.Code.UNAVAILABLE || status.getCause() instanceof ClosedChannelException,
+                status::toString);
     }
 
     TestClient with(String header, String value) {
