@@ -310,7 +310,7 @@ public final class ConsortNode implements Node {
     }
 
     /**
-     * Changes the seeds of a group that this node is in.
+     * Changes the seeds of a group that this node is in, or is joining.
      *
      * @throws IllegalArgumentException if one of them is not a valid address
      */

@@ -9,11 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.spi.transport.Transport;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A transport's bundle is updated while its group runs. */
 class TransportBundleUpdateTest {
@@ -28,7 +31,11 @@ class TransportBundleUpdateTest {
     }
 
     private boolean bring(String name) {
-        Transport next = new TestTransport(cluster.network, "test", "at-" + name);
+        return bring(name, "at-" + name);
+    }
+
+    private boolean bring(String name, String address) {
+        Transport next = new TestTransport(cluster.network, "test", address);
         cluster.modules.get(name).transports.put("test", next);
         return cluster.replaced(ConsortNode.moduleAdded(cluster.group(name), next));
     }
@@ -179,13 +186,25 @@ class TransportBundleUpdateTest {
         cluster.awaitTogether("a", "b", "c");
     }
 
-    @Test
-    void another_address_is_another_place() {
-        cluster.startAll("a", "b");
-        assertTrue(take("b"));
+    @ParameterizedTest
+    @CsvSource({"a, a", "a b, b", "a b c, a b", "a b c, a b c"})
+    void the_state_survives_when_members_change_their_addresses(String members, String moving) {
+        String[] all = members.split(" ");
+        List<String> moved = List.of(moving.split(" "));
+        cluster.startAll(all);
+        cluster.submit("a", "before");
 
-        Transport moved = new TestTransport(cluster.network, "test", "at-z");
-        cluster.modules.get("b").transports.put("test", moved);
-        assertFalse(cluster.replaced(ConsortNode.moduleAdded(cluster.group("b"), moved)));
+        moved.forEach(name -> assertTrue(take(name)));
+        moved.forEach(name -> assertTrue(bring(name, "new-" + name)));
+        cluster.network.run(3_000);
+        List<String> seeds = Stream.of(all)
+                .map(name -> (moved.contains(name) ? "new-" : "at-") + name)
+                .toList();
+        cluster.groups.values().forEach(group -> ConsortNode.seeds(group, seeds));
+
+        cluster.awaitTogether(all);
+        for (String name : all) {
+            assertEquals(List.of("before"), cluster.history(name).entries);
+        }
     }
 }

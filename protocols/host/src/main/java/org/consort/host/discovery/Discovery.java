@@ -38,8 +38,7 @@ public final class Discovery {
         this.looksUp = SeedSources.looksUp(seeds);
     }
 
-    /** An operator has changed the seeds while this node is in the group. */
-    public void changeSeeds(List<String> changed) {
+    void changeSeeds(List<String> changed) {
         seeds = changed;
         looksUp = SeedSources.looksUp(changed);
         found = Optional.empty();

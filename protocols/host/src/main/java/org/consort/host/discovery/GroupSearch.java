@@ -88,6 +88,15 @@ public final class GroupSearch {
         return discovery;
     }
 
+    /** An operator has changed the setting {@code seeds}. */
+    public void changeSeeds(List<String> changed) {
+        discovery.changeSeeds(changed);
+        if (!discovery.looksUp()) {
+            changed.forEach(address -> learn(normalize(address)));
+            lookUp();
+        }
+    }
+
     // ---- rounds
 
     /** Begins a round if one is due, and gives up on addresses that have not answered in time. */

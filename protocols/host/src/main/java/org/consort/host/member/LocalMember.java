@@ -460,7 +460,7 @@ public final class LocalMember {
     }
 
     public void changeSeeds(List<String> seeds) {
-        search.discovery().changeSeeds(seeds);
+        search.changeSeeds(seeds);
     }
 
     public void leave() {

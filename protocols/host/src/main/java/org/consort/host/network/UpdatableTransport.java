@@ -10,8 +10,8 @@ import org.consort.spi.transport.Transport;
 /** The transport of one group: stays the same while the bundle behind it is updated. Any thread. */
 public final class UpdatableTransport implements Transport {
 
-    private final String type;
-    private final String address;
+    private volatile String type;
+    private volatile String address;
     private final GroupSecurity security;
     private final String path;
     private Optional<Transport> present;
@@ -69,8 +69,10 @@ public final class UpdatableTransport implements Transport {
         present = Optional.empty();
     }
 
-    /** Adds another version: the open channel continues over it. */
+    /** Adds another version: the open channel continues over it. If it is not compatible, that channel's member must have ended. */
     public synchronized void enter(Transport next) {
+        type = next.type();
+        address = next.address();
         present = Optional.of(next);
         if (open.isPresent() && open.get().isAway()) {
             security.over(next, path).open(open.get().request(), open.get());

@@ -82,16 +82,16 @@ final class StackConfigSync {
         ProtocolStack wanted = ConfiguredStack.of(next);
         boolean isSame = isSameRest(before, next, protocols);
         if (!isSameButSeeds(next, protocols) || !isIn) {
+            if (!next.seeds().equals(before.seeds()) && next.transport().equals(before.transport())) {
+                // A node with the last copy postpones the rejoin until it has met the others, which may have moved.
+                group.ifPresent(one -> changeSeeds(one, next));
+            }
             configured = next;
             return next.equals(before) ? Change.NONE : Change.REJOIN;
         }
         Group in = group.get();
         if (!isSame) {
-            LOG.info("group={} seeds={} previous={}", in.name(), next.seeds(), before.seeds());
-            try {
-                ConsortNode.seeds(in, next.seeds());
-            } catch (IllegalArgumentException e) {
-                LOG.error("CONSORT-H701 group={} its new seeds are not used: {}", in.name(), e.getMessage());
+            if (!changeSeeds(in, next)) {
                 return Change.NONE;
             }
             if (wanted.equals(ConfiguredStack.of(before))) {
@@ -111,6 +111,18 @@ final class StackConfigSync {
         }
         propose(in, wanted);
         return Change.PROPOSED;
+    }
+
+    /** Returns false if the seeds are invalid. */
+    private boolean changeSeeds(Group of, GroupSettings next) {
+        LOG.info("group={} seeds={} previous={}", of.name(), next.seeds(), configured.seeds());
+        try {
+            ConsortNode.seeds(of, next.seeds());
+            return true;
+        } catch (IllegalArgumentException e) {
+            LOG.error("CONSORT-H701 group={} its new seeds are not used: {}", of.name(), e.getMessage());
+            return false;
+        }
     }
 
     /** Whether a configuration differs from the present one in its stack and its seeds at most. */

@@ -363,16 +363,18 @@ public final class BundleUpdates {
         UpdatableTransport any = transports.get(0);
         if (!any.isCompatibleWith(transport)) {
             LOG.warn(
-                    "CONSORT-H608 group={} transport={} has a new address, {} instead of {}: this node leaves"
-                            + " and rejoins",
+                    "CONSORT-H608 group={} transport={} has a new address, {} instead of {}: this node rejoins with its state",
                     host.requestedSettings().name(),
                     any.type(),
                     transport.address(),
                     any.address());
-            return CompletableFuture.completedFuture(false);
+            return renew("its transport has a new address").thenApply(ended -> {
+                enter(transports, transport);
+                return true;
+            });
         }
-        cancelTimeout(TRANSPORT);
-        transports.forEach(replaceableTransport -> replaceableTransport.enter(transport));
+        enter(transports, transport);
+
         CompletableFuture<Boolean> back = new CompletableFuture<>();
         BiConsumer<Running, CompletableFuture<Boolean>> goOn = (member, done) -> {
             member.transport().resumed();
@@ -382,6 +384,35 @@ public final class BundleUpdates {
             back.complete(true);
         }
         return back;
+    }
+
+    private void enter(List<UpdatableTransport> transports, Transport next) {
+        cancelTimeout(TRANSPORT);
+        transports.forEach(transport -> transport.enter(next));
+    }
+
+    /** Ends the current member, which retains its state for the next one. Completes when it has ended. */
+    private CompletableFuture<Void> renew(String why) {
+        MemberContext member = running.get().map(Running::context).orElse(null);
+        if (member == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (!renewIfPaused(member, why)) {
+            member.execute(() -> member.finish(End.RENEWED, why));
+        }
+        return member.over();
+    }
+
+    /** A member that waits for its transport has no thread, so the caller's thread ends it. */
+    private static boolean renewIfPaused(MemberContext member, String why) {
+        boolean isPaused = member.executor()
+                .channel()
+                .filter(UpdatableChannel::closeIfSuspended)
+                .isPresent();
+        if (isPaused) {
+            member.finish(End.RENEWED, why);
+        }
+        return isPaused;
     }
 
     /**
@@ -434,15 +465,7 @@ public final class BundleUpdates {
                 + ": its bundle was stopped, or its new version does not start; see the log";
         Optional<Running> member = running.get();
         if (member.isPresent() && what.equals(TRANSPORT)) {
-            // The group is paused: it has no thread that could do this.
-            if (member.get()
-                    .context()
-                    .executor()
-                    .channel()
-                    .filter(UpdatableChannel::closeIfSuspended)
-                    .isPresent()) {
-                member.get().context().finish(End.RENEWED, why);
-            }
+            renewIfPaused(member.get().context(), why);
         } else {
             member.ifPresent(present -> present.context().execute(() -> leave(present, why)));
         }
