@@ -386,7 +386,7 @@ public final class ConsortNode implements Node {
         }
         for (HostedGroup group : joined) {
             isInCallback |= group.isInCallback();
-            leaving.add(end.apply(group));
+            leaving.add(end.apply(group).thenCompose(left -> group.failureBackup()));
             limitNanos = Math.max(limitNanos, leaveLimitNanos(group));
         }
         CompletableFuture<Void> all = CompletableFuture.allOf(leaving.toArray(new CompletableFuture<?>[0]));

@@ -91,6 +91,9 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     private final StackRequests stackRequests =
             new StackRequests(this::stateDetail, task -> callbacks().execute(task), this::future);
+
+    private volatile CompletableFuture<Void> failureBackup = CompletableFuture.completedFuture(null);
+
     private volatile HangDetector hangs;
     private volatile boolean leaving;
     private volatile List<String> seeds;
@@ -211,6 +214,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     @Override
     public void ended(End end, String why, List<String> learned, long nowNanos) {
         status.ended(nowNanos);
+        local().ifPresent(member -> failureBackup = member.failureBackup());
         local = null;
         if (hangs.hang().isPresent()) {
             status.state(State.JOINING, why);
@@ -260,7 +264,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         status.state(State.LEFT, why);
         retained.discard();
         host.memory().close();
-        whenLeft.accept(this);
+        var unused = failureBackup.thenRun(() -> whenLeft.accept(this));
         // Another node with this name can open the files when the last one is written.
         host.executors().storage().execute(() -> {
             host.disk().close();
@@ -300,6 +304,11 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         CompletableFuture<Boolean> onlyHere = new CompletableFuture<>();
         of.context().execute(() -> onlyHere.complete(of.state().hasLastCopy()));
         return Blocking.join(onlyHere.completeOnTimeout(true, 1, TimeUnit.SECONDS));
+    }
+
+    /** See {@link LocalMember#failureBackup}. */
+    CompletableFuture<Void> failureBackup() {
+        return failureBackup;
     }
 
     /** How long leaving may take at most. */
@@ -547,7 +556,10 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     /** See {@link ConsortNode#halt}. */
     CompletableFuture<Void> halt() {
-        return stop(member -> member.context().finish(End.FAILED, "the node was halted"));
+        return stop(member -> {
+            member.context().requestLeave();
+            member.context().finish(End.FAILED, "the node was halted");
+        });
     }
 
     private CompletableFuture<Void> stop(Consumer<LocalMember> how) {

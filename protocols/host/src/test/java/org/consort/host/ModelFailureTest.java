@@ -3,17 +3,21 @@ package org.consort.host;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.consort.Delivery;
 import org.consort.Group;
+import org.consort.host.storage.LogFiles;
 import org.consort.host.wire.Entries;
 import org.consort.spi.MalformedException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Frames, entries and models report malformed input with the same exception, but only a frame may be dropped for it. */
+/** A model that throws ends its member, even with the exception for which a frame is only dropped. */
 class ModelFailureTest {
 
     private final TestCluster cluster = new TestCluster("a", "b", "c");
@@ -53,5 +57,51 @@ class ModelFailureTest {
                     () -> cluster.history(name).entries.size() == 1);
             assertEquals(Group.State.ACTIVE, cluster.group(name).state());
         }
+    }
+
+    @Test
+    void a_group_in_memory_can_be_restored_after_a_model_has_thrown_everywhere() throws IOException {
+        cluster.startAll("a", "b", "c");
+        cluster.submit("a", "before");
+        cluster.history("a").add("boom");
+
+        restoreFrom("b");
+
+        // The model had added the entry before it threw.
+        assertEquals(List.of("before", "boom"), cluster.history("c").entries);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_model_whose_state_is_broken_does_not_cost_the_others_theirs(boolean failsAtOnce) throws IOException {
+        cluster.extraModels = List.of(AddedModelTest.LATE);
+        cluster.startAll("a", "b", "c");
+        cluster.submit("a", "before");
+        HistoryModel broken = ((HistoryModel.NodeModel) cluster.group("b").get(Object.class)).now();
+        broken.lacksClass = failsAtOnce;
+        broken.isUnreadable = true;
+        broken.add("boom");
+
+        restoreFrom("b");
+
+        assertEquals(List.of("before"), cluster.history("c").entries);
+    }
+
+    private void restoreFrom(String node) throws IOException {
+        cluster.network.await(
+                "all members end",
+                () -> cluster.nodes.values().stream()
+                        .allMatch(each -> each.groups().isEmpty()));
+        Path backup = cluster.network
+                .environment(node)
+                .dataDirectory()
+                .path()
+                .resolve("failed-orders-"
+                        + Long.toHexString(cluster.group(node).view().line()) + ".backup");
+        List.of("a", "b", "c").forEach(cluster::kill);
+        Path log = Path.of(cluster.network.environment("a").disk("orders").where());
+        Files.copy(backup, Files.createDirectories(log).resolve(LogFiles.BACKUP));
+        cluster.network.keepsFiles = true;
+        cluster.startAll("a", "b", "c");
     }
 }

@@ -28,6 +28,7 @@ import org.consort.StackChangeResult;
 import org.consort.VersionLevel;
 import org.consort.View;
 import org.consort.VoterId;
+import org.consort.host.backup.FailureBackup;
 import org.consort.host.backup.LiveBackup;
 import org.consort.host.context.GroupContext;
 import org.consort.host.context.GroupStatus.ProtocolFailure;
@@ -206,6 +207,7 @@ public final class LocalMember {
 
     private final Queue<Runnable> closingSteps = new ArrayDeque<>();
     private Optional<ProtocolFailure> protocolFailure = Optional.empty();
+    private CompletableFuture<Void> failureBackup = CompletableFuture.completedFuture(null);
 
     /** @param learned addresses at which earlier incarnations have met the group */
     LocalMember(GroupContext host, Owner owner, NetworkPath path, Collection<String> learned) {
@@ -546,6 +548,9 @@ public final class LocalMember {
                 && context.executor().isCurrent()) {
             crashReports.announceGivingUp();
         }
+        if (end == End.FAILED && needsBackup()) {
+            closingSteps.add(() -> failureBackup = FailureBackup.take(context, state));
+        }
         boolean hasLeft = context.phase() == Phase.MEMBER && announceEnd(end, why);
         context.enter(Phase.OVER);
         LOG.info("group={} member={} ends={} why=\"{}\"", context.name(), context.self(), end, why);
@@ -572,6 +577,15 @@ public final class LocalMember {
                 // The machines of the next incarnation are created when nothing works on these any more.
                 restoring ? () -> context.executors().transfer().execute(last) : last);
         runClosingSteps();
+    }
+
+    private boolean needsBackup() {
+        return context.isStaying() && !state.isDurable() && state.lineage().entries() > 0;
+    }
+
+    /** Completes when this member, which has ended, is not writing a {@link FailureBackup}. */
+    public CompletableFuture<Void> failureBackup() {
+        return failureBackup;
     }
 
     /** Neither an exception nor a hang in one step keeps the others from running. */

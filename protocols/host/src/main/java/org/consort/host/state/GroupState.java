@@ -183,7 +183,7 @@ public final class GroupState implements GroupSnapshot.Source {
     }
 
     /** The present state without that of the models. */
-    GroupSnapshot.Head head() {
+    public GroupSnapshot.Head head() {
         return head(levels(), applier.submissionIds(), applier.reassembler().partials());
     }
 
