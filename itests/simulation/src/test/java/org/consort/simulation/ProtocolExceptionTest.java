@@ -116,6 +116,21 @@ class ProtocolExceptionTest {
         }
     }
 
+    /** The simulator's own rules allow losses after a forced change. */
+    static void assertNothingIsLost(History history, long seed) {
+        assertFalse(history.all(Event.FinalState.class).isEmpty(), "the group was founded again, seed " + seed);
+        long acknowledged = 0;
+        Set<Long> lines = new HashSet<>();
+        for (Event event : history.events()) {
+            if (event instanceof Event.Settled settled && settled.outcome() instanceof Outcome.Done<?> done) {
+                acknowledged = Math.max(acknowledged, done.receipt().index());
+            } else if (event instanceof Event.Began began
+                    && lines.add(began.view().line())) {
+                assertTrue(began.view().index() > acknowledged, "entries are lost, seed " + seed);
+            }
+        }
+    }
+
     private static long[] seeds() {
         return Seeds.fixedAndFresh("ProtocolExceptionTest", 20, 4).toArray();
     }
@@ -198,22 +213,7 @@ class ProtocolExceptionTest {
                         "seed " + seed + ": " + node.group().stateDetail());
                 assertEquals(finalProtocol, node.group().stack().protocol(), "seed " + seed);
             }
-            assertNothingIsLost(result.history());
-        }
-
-        /** The simulator's own rules allow losses after a forced change. */
-        private void assertNothingIsLost(History history) {
-            assertFalse(history.all(Event.FinalState.class).isEmpty(), "the group was founded again, seed " + seed);
-            long acknowledged = 0;
-            Set<Long> lines = new HashSet<>();
-            for (Event event : history.events()) {
-                if (event instanceof Event.Settled settled && settled.outcome() instanceof Outcome.Done<?> done) {
-                    acknowledged = Math.max(acknowledged, done.receipt().index());
-                } else if (event instanceof Event.Began began
-                        && lines.add(began.view().line())) {
-                    assertTrue(began.view().index() > acknowledged, "entries are lost, seed " + seed);
-                }
-            }
+            assertNothingIsLost(result.history(), seed);
         }
     }
 }

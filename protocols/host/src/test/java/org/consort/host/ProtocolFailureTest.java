@@ -9,6 +9,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
@@ -27,6 +28,7 @@ import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
+import org.consort.spi.protocol.UndeliveredTail;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,6 +47,9 @@ class ProtocolFailureTest {
     private RuntimeException exception = new IllegalStateException("planted");
 
     private boolean isDurable;
+
+    /** What the protocol claims to hold, by node. */
+    private final Map<String, UndeliveredTail> tails = new HashMap<>();
 
     ProtocolFailureTest() {
         cluster.protocols =
@@ -180,6 +185,29 @@ class ProtocolFailureTest {
 
         assertInstanceOf(Outcome.Done.class, force(SOUND));
         assertEquals(List.of("before"), cluster.history("a").entries);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_broken_tail_does_not_cost_what_another_node_has_applied(boolean isBrokenAtBoth) {
+        cluster.startAll("a", "b", "c");
+        cluster.network.await("the change", cluster.group("a").changeStack(FAULTY)::isDone);
+        cluster.submit("b", "before");
+        cluster.network.cutBoth("at-a", "at-b");
+        cluster.submit("c", "not at b");
+        cluster.network.cutBoth("at-a", "at-c");
+        cluster.submit("a", "only at a");
+        List<UndeliveredTail.Entry> broken =
+                List.of(new UndeliveredTail.Entered(cluster.group("b").view()));
+        tails.put("b", new UndeliveredTail(List.of(3L), broken));
+        tails.put("a", new UndeliveredTail(List.of(2L), isBrokenAtBoth ? broken : List.of()));
+        tails.put("c", new UndeliveredTail(List.of(1L), List.of()));
+
+        fails = (node, method) -> method.equals("burstEnd");
+        List.of("a", "b", "c").forEach(this::awaitFailure);
+        cluster.network.heal();
+
+        assertContinuesWith("sequencer", "before", "not at b", "only at a");
     }
 
     @Test
@@ -326,6 +354,9 @@ class ProtocolFailureTest {
             return (Protocol) Proxy.newProxyInstance(
                     Protocol.class.getClassLoader(), new Class<?>[] {Protocol.class}, (proxy, method, arguments) -> {
                         enter(self.name(), method.getName());
+                        if (method.getName().equals("salvage")) {
+                            return tails.getOrDefault(self.name(), UndeliveredTail.NONE);
+                        }
                         try {
                             return method.invoke(sound, arguments);
                         } catch (InvocationTargetException e) {

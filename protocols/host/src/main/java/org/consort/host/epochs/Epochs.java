@@ -213,6 +213,7 @@ public final class Epochs {
     private @Nullable Epoch current;
     private @Nullable Epoch prepared;
     private long prepareDeadlineNanos;
+    private long firstIndex;
     private VoterSet voters = VoterSet.NONE;
 
     public Epochs(MemberId self, EpochListener listener, ProtocolGuard guard) {
@@ -239,7 +240,13 @@ public final class Epochs {
         dropPrepared();
         Epoch first = newEpoch(stack, epochStart.epoch(), epochStart.view());
         current = first;
+        firstIndex = epochStart.view().index();
         start(first, epochStart, false, nowNanos);
+    }
+
+    /** The index of this member's first view. */
+    public long firstIndex() {
+        return firstIndex;
     }
 
     private void start(Epoch epoch, EpochStart epochStart, boolean continues, long nowNanos) {

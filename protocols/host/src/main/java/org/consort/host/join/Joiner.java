@@ -2,6 +2,7 @@ package org.consort.host.join;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -378,7 +379,15 @@ public final class Joiner {
         } else if (found == Found.ALWAYS && !own.isDurable()) {
             force = Optional.of(Force.IF_BLOCKED);
         }
-        return RecoveryPolicy.decide(context.self().name(), own, search.seeds().copies(), unheard, force);
+        Map<String, StateCopy> copies = search.seeds().copies();
+        Decision decision = RecoveryPolicy.decide(context.self().name(), own, copies, unheard, force);
+        Optional<StateCopy> longer =
+                RecoveryPolicy.longerLog(own, own.tail(), copies).map(Map.Entry::getValue);
+        if (decision.action() != Action.CONTINUE || force.isPresent() || longer.isEmpty()) {
+            return decision;
+        }
+        state.retained().deferTo(longer.get());
+        return RecoveryPolicy.decide(context.self().name(), state.retained().describe(), copies, unheard, force);
     }
 
     private void keepSearching(Decision decision, long nowNanos) {

@@ -148,22 +148,36 @@ final class RetainedStateRestart {
             context.explain(why);
             refuseForce(why);
             search.pause(context.now());
-        } else {
+            return;
+        }
+        long line = state.newLine(forced.isEmpty());
+        if (applyTail(line)) {
+            long last = state.lastIndex();
             // If the protocol fails to start, the request has had an effect, and must not be refused.
             Optional<ForceRequest> granted = forced;
             forced = Optional.empty();
             state.retained().discard();
-            membership.continueAlone(granted.isPresent());
+            membership.continueAlone(line, granted.isPresent());
             granted.ifPresent(request -> settle(
                     request,
                     new Outcome.Done<>(
                             Receipt.NONE,
                             new StackChangeResult(
-                                    state.epoch(),
-                                    head.lastIndex(),
-                                    state.view().line(),
-                                    List.copyOf(others)))));
+                                    state.epoch(), last, state.view().line(), List.copyOf(others)))));
         }
+    }
+
+    /** A protocol that has failed may have left a broken tail. That ends this member, but must not cost the state before the tail. */
+    private boolean applyTail(long line) {
+        try {
+            membership.salvage(state.retained().tail(), line, true);
+            state.vote().forget();
+        } catch (RuntimeException | Error e) {
+            LOG.warn("CONSORT-H308 group={} the protocol's undelivered entries can't be applied", context.name(), e);
+            state.retained().dropTail(search.seeds().copies().values());
+            context.finish(End.RENEWED, "the undelivered entries can't be applied: " + e);
+        }
+        return context.phase() == Phase.JOINING;
     }
 
     /** A sentence for the operator of a node that waits for others, and has the best copy in reach. */

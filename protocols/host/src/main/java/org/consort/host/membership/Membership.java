@@ -142,10 +142,10 @@ public final class Membership {
      *
      * @param isForced whether an operator wants that; else no node is in the group any more
      */
-    public void continueAlone(boolean isForced) {
+    public void continueAlone(long line, boolean isForced) {
         long last = state.lastIndex();
         View before = state.view();
-        View view = state.viewAlone(state.newLine(!isForced));
+        View view = state.viewAlone(line);
         Object[] facts = {
             context.name(),
             context.self(),

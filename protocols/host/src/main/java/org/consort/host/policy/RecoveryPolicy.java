@@ -1,10 +1,12 @@
 package org.consort.host.policy;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.consort.Force;
 import org.consort.View;
 import org.consort.host.policy.Unheard.Doubt;
@@ -98,6 +100,9 @@ public final class RecoveryPolicy {
             } else if (prevails(copy, best.getValue())) {
                 best = node;
             }
+        }
+        if (force.isPresent() && own.kind() == Kind.RETAINED) {
+            best = longerLog(best.getValue(), best.getValue().tail(), all).orElse(best);
         }
         String winner = best.getKey().equals(self) ? "" : best.getKey();
         return hasGroup(own) && force.isEmpty()
@@ -212,12 +217,47 @@ public final class RecoveryPolicy {
             return bySide(Math.max(side(one).number(), side(other).number())).compare(one, other) < 0;
         }
         int order = Long.compare(one.epoch(), other.epoch());
-        for (int i = 0;
-                order == 0 && i < Math.min(one.tail().size(), other.tail().size());
-                i++) {
-            order = one.tail().get(i).compareTo(other.tail().get(i));
+        if (order != 0) {
+            return order > 0;
         }
-        return order == 0 ? one.index() > other.index() : order > 0;
+        int byIndex = Long.compare(one.index(), other.index());
+        int byTail = compareTails(one.tail(), other.tail());
+        if (one.kind() != Kind.RETAINED || other.kind() != Kind.RETAINED) {
+            return byTail == 0 ? byIndex > 0 : byTail > 0;
+        }
+        // Each of these nodes decides for itself, so they need a total order. Not all of them have a tail.
+        if (byIndex != 0) {
+            return byIndex > 0;
+        }
+        return byTail == 0 ? one.tail().size() > other.tail().size() : byTail > 0;
+    }
+
+    /**
+     * For the copy that prevails: another node whose copy and tail hold all of its entries, and more. Empty if a copy without a tail could then
+     * prevail over both.
+     *
+     * @param tail the progress of the own copy
+     */
+    public static Optional<Map.Entry<String, StateCopy>> longerLog(
+            StateCopy own, List<Long> tail, Map<String, StateCopy> others) {
+        Predicate<StateCopy> isComparable = copy -> copy.line() == own.line()
+                && copy.epoch() == own.epoch()
+                && !copy.tail().isEmpty();
+        return new TreeMap<>(others)
+                .entrySet().stream()
+                        .filter(node -> isComparable.test(node.getValue())
+                                && compareTails(node.getValue().tail(), tail) > 0)
+                        .max(Comparator.comparing(node -> node.getValue().tail(), RecoveryPolicy::compareTails))
+                        .filter(node -> others.values().stream()
+                                .allMatch(isComparable.or(copy -> prevails(node.getValue(), copy))));
+    }
+
+    private static int compareTails(List<Long> one, List<Long> other) {
+        int order = 0;
+        for (int i = 0; order == 0 && i < Math.min(one.size(), other.size()); i++) {
+            order = one.get(i).compareTo(other.get(i));
+        }
+        return order;
     }
 
     /** The better side comes first. A blocked side loses, because it can admit nobody. */

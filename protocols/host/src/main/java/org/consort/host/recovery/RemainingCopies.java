@@ -140,13 +140,17 @@ public final class RemainingCopies {
         return isBlocked() && decide().action() != Action.WAIT;
     }
 
-    private Decision decide() {
+    private Map<String, StateCopy> copies() {
         Map<String, StateCopy> copies = new HashMap<>();
         asking.forEach((name, node) -> copies.put(name, node.copy()));
+        return copies;
+    }
+
+    private Decision decide() {
         Set<String> unheard = mayHaveState();
         unheard.removeIf(name -> isReachable(name) || hasNoState(name));
         return RecoveryPolicy.decide(
-                context.self().name(), state.describe(), copies, new Unheard(unheard, Set.of()), Optional.empty());
+                context.self().name(), state.describe(), copies(), new Unheard(unheard, Set.of()), Optional.empty());
     }
 
     /** If all members are in reach, the protocol continues. A static policy names the nodes without which nobody may continue. */
@@ -218,9 +222,14 @@ public final class RemainingCopies {
     private void continueOrYield(long nowNanos) {
         Decision decision = decide();
         change(nowNanos);
-        if (decision.yields()) {
+        Optional<String> better = decision.yields()
+                ? Optional.of(decision.why())
+                : RecoveryPolicy.longerLog(
+                                state.describe(), state.undeliveredTail().progress(), copies())
+                        .map(node -> node.getKey() + " has retained more of the log");
+        if (better.isPresent()) {
             state.retained().retain(state, state.view().line());
-            context.finish(End.EXCLUDED, decision.why() + "; this member yields to it and rejoins");
+            context.finish(End.EXCLUDED, better.get() + "; this member yields to it and rejoins");
         } else {
             listener.onlyCopiesRemain();
         }

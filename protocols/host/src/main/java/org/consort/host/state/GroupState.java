@@ -1,5 +1,6 @@
 package org.consort.host.state;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -155,6 +156,33 @@ public final class GroupState implements GroupSnapshot.Source {
     public StateCopy describe() {
         Kind kind = stalled.isEmpty() && excluded.isEmpty() ? Kind.ACTIVE : Kind.BLOCKED;
         return new StateCopy(kind, isDurable(), view().line(), epoch(), lastIndex());
+    }
+
+    /**
+     * What the protocol of a group in memory holds beyond the present state, with the last applied index after its progress. The blocks are borrowed.
+     */
+    public UndeliveredTail undeliveredTail() {
+        // After an exclusion or the end of its epoch, a protocol passes entries that the state does not get.
+        if (context.phase() != Phase.MEMBER || isDurable() || isEpochEnding() || excluded.isPresent()) {
+            return UndeliveredTail.NONE;
+        }
+        try {
+            UndeliveredTail tail = protocol().salvage();
+            List<Long> progress = new ArrayList<>(tail.progress());
+            // The progress of a new member may not cover the state that it has received.
+            boolean isNew = tail.entries().isEmpty() && lastIndex() == epochs.firstIndex();
+            if (isNew || progress.isEmpty() || progress.get(progress.size() - 1) < 0) {
+                return UndeliveredTail.NONE;
+            }
+            progress.add(lastIndex());
+            return new UndeliveredTail(progress, tail.entries());
+        } catch (Exception | Error e) {
+            LOG.warn(
+                    "CONSORT-H308 group={} the protocol can't return its undelivered entries: {}",
+                    context.name(),
+                    e.toString());
+            return UndeliveredTail.NONE;
+        }
     }
 
     /** Identifies the present state. */

@@ -1,12 +1,17 @@
 package org.consort.host.state;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.consort.Delivery;
 import org.consort.View;
 import org.consort.host.context.GroupContext;
 import org.consort.host.log.GroupSnapshot;
@@ -18,6 +23,9 @@ import org.consort.host.wire.LogPosition;
 import org.consort.host.wire.StateCopy;
 import org.consort.host.wire.StateCopy.Kind;
 import org.consort.spi.MemoryShare;
+import org.consort.spi.Slab;
+import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.UndeliveredTail;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +45,13 @@ public final class RetainedState {
     private final GroupContext host;
     private volatile long index;
     private volatile long line;
+
+    /** What the protocol held after {@link #index}. A member that has died may have acknowledged it. */
+    private UndeliveredTail tail = UndeliveredTail.NONE;
+
+    /** The index by which this copy ranks; see {@link #deferTo}. */
+    private long rank;
+
     private long epoch;
     private volatile String protocol = "";
     private long number;
@@ -76,7 +91,26 @@ public final class RetainedState {
     }
 
     public StateCopy describe() {
-        return index == 0 ? StateCopy.NONE : new StateCopy(Kind.RETAINED, false, line, epoch, index);
+        return index == 0
+                ? StateCopy.NONE
+                : new StateCopy(Kind.RETAINED, false, line, epoch, rank, tail.progress(), Optional.empty());
+    }
+
+    /** Ranks this copy just below one that holds all its entries, for as long as that has its tail.
+     * A rank never rises, so two nodes can't both find that theirs is the best. */
+    public void deferTo(StateCopy longer) {
+        rank = Math.min(rank, longer.index());
+    }
+
+    public UndeliveredTail tail() {
+        return tail;
+    }
+
+    /** The tail can't be applied. Unless this copy has applied the most, those that have deferred to it prevail again. */
+    public void dropTail(Collection<StateCopy> otherCopies) {
+        boolean isBehind = otherCopies.stream()
+                .anyMatch(other -> other.line() == line && other.epoch() == epoch && other.appliedIndex() > index);
+        tail = isBehind ? UndeliveredTail.NONE : new UndeliveredTail(tail.progress(), List.of());
     }
 
     /** Names of the nodes that may have newer state. Each has to answer before this node continues with what it has. */
@@ -137,8 +171,14 @@ public final class RetainedState {
     }
 
     private void remember(GroupState of, long nextLine) {
+        // A join that has brought nothing new leaves the tail valid.
+        if (index != of.lastIndex() || epoch != of.epoch() || line != of.view().line()) {
+            tail = copyOf(of.undeliveredTail());
+            rank = of.lastIndex();
+        }
         saveUnlessIn(of.view(), of.lastIndex(), of.lineage());
         index = of.lastIndex();
+
         epoch = of.epoch();
         protocol = of.namedStack().protocol();
         line = of.view().line();
@@ -148,6 +188,22 @@ public final class RetainedState {
         others = Set.copyOf(of.otherNames());
         file = DivergenceLog.stateFile(
                 host.environment().dataDirectory(), host.requestedSettings().name(), of.view());
+    }
+
+    private static UndeliveredTail copyOf(UndeliveredTail borrowed) {
+        List<UndeliveredTail.Entry> entries = new ArrayList<>();
+        for (UndeliveredTail.Entry entry : borrowed.entries()) {
+            if (!(entry instanceof UndeliveredTail.Ordered ordered)) {
+                entries.add(entry);
+            } else if (ordered.block().level() == Delivery.ATOMIC) {
+                Block block = ordered.block();
+                Slab bytes = Slab.of(
+                        ByteBuffer.allocate(block.length()).put(block.bytes()).flip());
+                entries.add(new UndeliveredTail.Ordered(
+                        new Block(block.origin(), block.level(), block.entries(), bytes, 0, block.length())));
+            }
+        }
+        return new UndeliveredTail(borrowed.progress(), entries);
     }
 
     private void take(GroupState of, boolean asSpare) {
@@ -346,6 +402,7 @@ public final class RetainedState {
     /** The group continues with it, or an operator stops this node. */
     public void discard() {
         index = 0;
+        tail = UndeliveredTail.NONE;
         others = Set.of();
         String told = report;
         if (!told.isEmpty()) {

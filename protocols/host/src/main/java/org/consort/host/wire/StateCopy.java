@@ -8,7 +8,7 @@ import org.consort.spi.ByteWriter;
 /**
  * What a node has of its group's state. Join requests and responses, heartbeats, and offers for a forced change all describe it with this record.
  *
- * @param index the last entry that the node has applied
+ * @param index the last entry that the node has applied. A retained copy that defers to another one gives that one's index
  * @param tail how much its protocol holds after that; see {@link org.consort.spi.protocol.UndeliveredTail#progress}
  * @param side present if the copy is to be compared with that of another side of a partition
  */
@@ -62,6 +62,11 @@ public record StateCopy(
 
     public boolean exists() {
         return kind != Kind.NONE && kind != Kind.FOUNDER;
+    }
+
+    /** The last entry that the node has applied, even if it defers to another copy. The tail of a retained copy ends with it. */
+    public long appliedIndex() {
+        return kind == Kind.RETAINED && !tail.isEmpty() ? tail.get(tail.size() - 1) : index;
     }
 
     public boolean isMember() {

@@ -47,7 +47,11 @@ class RecoveryPolicyTest {
         RETAINED              | NONE                       | c               | IF_BLOCKED       | CONTINUE
         RETAINED              | RETAINED                   |                 |                  | JOIN
         RETAINED index=2      | RETAINED                   |                 |                  | CONTINUE
-        RETAINED index=9      | RETAINED forces=1          |                 | IF_BLOCKED       | JOIN
+        RETAINED tail=2       | RETAINED                   |                 |                  | CONTINUE
+            RETAINED tail=2       | RETAINED index=9           |                 |                  | JOIN
+            RETAINED tail=2       | RETAINED index=9           | c               | IF_BLOCKED       | CONTINUE
+            RETAINED index=9      | RETAINED tail=2            | c               | IF_BLOCKED       | JOIN
+            RETAINED index=9      | RETAINED forces=1          |                 | IF_BLOCKED       | JOIN
         RETAINED              | ACTIVE                     |                 | IF_BLOCKED       | JOIN
         RETAINED              | ACTIVE                     |                 | EVEN_IF_ORDERING | CONTINUE
         BLOCKED               | RETAINED                   |                 |                  | CONTINUE
@@ -146,6 +150,19 @@ class RecoveryPolicyTest {
         }
         return RecoveryPolicy.decide(
                 NAMES.get(node), nodes.get(node), others, new Unheard(unheard, Set.of()), Optional.empty());
+    }
+
+    @Test
+    void no_copy_defers_if_one_without_a_tail_would_then_prevail() {
+        StateCopy own = copy("RETAINED index=10");
+        StateCopy longer = copy("RETAINED index=5 tail=2");
+        for (int index : new int[] {4, 5, 6}) {
+            StateCopy hung = new StateCopy(Kind.RETAINED, false, own.line(), own.epoch(), index);
+            assertEquals(
+                    index <= 5,
+                    RecoveryPolicy.longerLog(own, own.tail(), Map.of("a", longer, "c", hung))
+                            .isPresent());
+        }
     }
 
     @Test
