@@ -42,8 +42,8 @@ public interface Node extends AutoCloseable {
     Optional<Group> group(String name);
 
     /**
-     * {@linkplain Group#leave Leaves} all groups gracefully, and then closes transports and threads. By default, that takes at most 11 seconds.
-     * If called from a group's callback,
+     * {@linkplain Group#leave Leaves} all groups gracefully, and then closes transports and threads. By default, that takes at most 11 seconds,
+     * and up to five minutes more while a member that has failed is saving its state. If called from a group's callback,
      * it returns immediately, and the node closes after the callback.
      */
     @Override

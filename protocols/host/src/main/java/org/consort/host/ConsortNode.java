@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.consort.Group;
 import org.consort.GroupSettings;
@@ -40,17 +41,25 @@ import org.consort.spi.Settings;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A node: takes part in groups, each under its own name, over shared transports. Thread-safe. */
 public final class ConsortNode implements Node {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ConsortNode.class);
     private static final long CLOSE_NANOS = 5_000_000_000L;
+    private static final long BACKUP_MINUTES = 5;
 
     private final NodeSettings settings;
     private final ModuleRegistry modules;
     private final Environment environment;
     private final NodeMemory memory;
     private final Map<String, HostedGroup> groups = new TreeMap<>();
+
+    /** Of the groups that have failed. They are written on daemon threads, and may be the only copies. */
+    private volatile CompletableFuture<Void> failureBackups = CompletableFuture.completedFuture(null);
+
     private boolean closed;
     private volatile Optional<Thread> shutdownHook = Optional.empty();
 
@@ -242,6 +251,7 @@ public final class ConsortNode implements Node {
 
     private void left(HostedGroup group) {
         synchronized (groups) {
+            failureBackups = CompletableFuture.allOf(failureBackups, group.failureBackup());
             groups.remove(group.name(), group);
         }
     }
@@ -386,7 +396,7 @@ public final class ConsortNode implements Node {
         }
         for (HostedGroup group : joined) {
             isInCallback |= group.isInCallback();
-            leaving.add(end.apply(group).thenCompose(left -> group.failureBackup()));
+            leaving.add(end.apply(group));
             limitNanos = Math.max(limitNanos, leaveLimitNanos(group));
         }
         CompletableFuture<Void> all = CompletableFuture.allOf(leaving.toArray(new CompletableFuture<?>[0]));
@@ -401,6 +411,10 @@ public final class ConsortNode implements Node {
 
     private void close(CompletableFuture<Void> left, long limitNanos) {
         environment.await(left, limitNanos);
+        environment.await(failureBackups, TimeUnit.MINUTES.toNanos(BACKUP_MINUTES));
+        if (!failureBackups.isDone()) {
+            LOG.error("CONSORT-H423 node={} closes before the state of a failed member is saved", name());
+        }
         modules.close();
         if (environment instanceof JvmEnvironment own) {
             own.close();

@@ -264,7 +264,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         status.state(State.LEFT, why);
         retained.discard();
         host.memory().close();
-        var unused = failureBackup.thenRun(() -> whenLeft.accept(this));
+        whenLeft.accept(this);
         // Another node with this name can open the files when the last one is written.
         host.executors().storage().execute(() -> {
             host.disk().close();

@@ -87,21 +87,36 @@ class ModelFailureTest {
         assertEquals(List.of("before"), cluster.history("c").entries);
     }
 
+    @Test
+    void a_closing_node_waits_for_a_slow_backup_even_if_it_has_joined_again() {
+        cluster.startAll("a");
+        cluster.network.hold("a/consort-orders-transfer");
+        cluster.history("a").add("boom");
+        cluster.network.await("the failure", () -> cluster.group("a").state() == Group.State.LEFT);
+        cluster.network.after(60_000 * TestNetwork.MILLI, () -> cluster.network.release("a/consort-orders-transfer"));
+
+        cluster.nodes.get("a").join(cluster.settings);
+        cluster.nodes.get("a").close();
+
+        assertTrue(Files.exists(backupOf("a")));
+    }
+
     private void restoreFrom(String node) throws IOException {
         cluster.network.await(
                 "all members end",
                 () -> cluster.nodes.values().stream()
                         .allMatch(each -> each.groups().isEmpty()));
-        Path backup = cluster.network
-                .environment(node)
-                .dataDirectory()
-                .path()
-                .resolve("failed-orders-"
-                        + Long.toHexString(cluster.group(node).view().line()) + ".backup");
+        Path backup = backupOf(node);
+        cluster.network.await("the backup", () -> Files.exists(backup));
         List.of("a", "b", "c").forEach(cluster::kill);
         Path log = Path.of(cluster.network.environment("a").disk("orders").where());
         Files.copy(backup, Files.createDirectories(log).resolve(LogFiles.BACKUP));
         cluster.network.keepsFiles = true;
         cluster.startAll("a", "b", "c");
+    }
+
+    private Path backupOf(String node) {
+        String line = Long.toHexString(cluster.group(node).view().line());
+        return cluster.network.environment(node).dataDirectory().path().resolve("failed-orders-" + line + ".backup");
     }
 }

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.consort.Force;
 import org.consort.Group;
 import org.consort.Outcome;
@@ -75,6 +76,27 @@ class RetainedStateTest {
             cluster.submit("d", "new " + i);
         }
         assertSaves(cluster, files, "kept");
+    }
+
+    @Test
+    void retained_state_goes_to_a_file_if_a_model_fails_to_continue_with_it() throws IOException {
+        TestCluster cluster = withStateRetainedAtC();
+        Group c = cluster.group("c");
+        cluster.network.await("c looks for others", () -> c.stateDetail().contains("--force"));
+        var unused = c.changeStack(c.stack(), Force.IF_BLOCKED);
+        cluster.network.await("c restores", () -> c.stateDetail().contains("restoring"));
+
+        cluster.history("c").misreadsIn = "viewChanged";
+        cluster.network.run(100);
+
+        assertEquals(Group.State.LEFT, c.state());
+        try (Stream<Path> files =
+                Files.list(cluster.network.environment("c").dataDirectory().path())) {
+            Path saved = files.filter(file -> file.toString().endsWith(".snapshot"))
+                    .findAny()
+                    .orElseThrow();
+            assertTrue(Files.readString(saved, StandardCharsets.ISO_8859_1).contains("kept"));
+        }
     }
 
     /** The node continued with what it had retained. All of that may be missing elsewhere, not only what it has ordered since. */

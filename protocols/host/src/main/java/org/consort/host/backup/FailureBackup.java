@@ -76,6 +76,7 @@ public final class FailureBackup {
         Path file = directory
                 .path()
                 .resolve("failed-" + group + "-" + Long.toHexString(head.view().line()) + ".backup");
+        LOG.info("group={} is saving the state of the failed member in {}", group, file);
         Map<String, Spool> spools = new TreeMap<>();
         try {
             snapshots.forEach((name, snapshot) -> spool(name, snapshot).ifPresent(spool -> spools.put(name, spool)));

@@ -619,6 +619,11 @@ public final class LocalMember {
         }
         if (end != End.LEFT && end != End.FAILED) {
             state.retained().retainAgain(state);
+        } else if (end == End.FAILED
+                && !context.isLeaveRequested()
+                && state.retained().index() > 0
+                && !state.retained().isResumed()) {
+            state.retained().abandon();
         }
         if (context.phase() == Phase.MEMBER
                 && !isEjectedByModel

@@ -147,7 +147,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
     private boolean hasLastCopy() {
         Optional<Group> last = joined().filter(ConsortNode::hasLastCopy);
         last.ifPresent(group -> LOG.warn(
-                "CONSORT-H708 group={} keeps its previous configuration: this node would have to leave and"
+                "CONSORT-H708 group={} keeps its previous configuration, except for the seeds: this node would have to leave and"
                         + " rejoin the group, but it has state that possibly no reachable member has. The new"
                         + " configuration is applied as soon as another member, or this one, has joined. To apply it"
                         + " now, and lose that state, restart the container",
