@@ -15,8 +15,8 @@ import org.consort.spi.protocol.Tally;
  *
  * <p>Methods are called on the group's thread, except where they say otherwise. That is not always the same Java thread: it changes with the
  * transport, and a timer thread ends a member whose transport is gone. But the calls never overlap, and each happens before the next. An exception from {@link #apply} is a bug of the model. The member
- * then stops serving the group and reports it, because its state can no longer be trusted. If the log is in memory, it still takes a {@link #snapshot}, which an
- * operator may restore.
+ * then stops serving the group and reports it, because its state can no longer be trusted. If the log is in memory, it still takes a
+ * {@link #snapshot}, which an operator may restore.
  */
 public interface StateMachine {
 

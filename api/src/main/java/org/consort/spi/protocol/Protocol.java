@@ -221,8 +221,7 @@ public interface Protocol {
     /**
      * Returns the blocks that this member holds but has not delivered, and that other members may have delivered. This must not change the
      * protocol's state. Called when the group is forced to continue with the reachable members, and before a member ends to rejoin, even after an
-     * exception. A protocol that does not support
-     * this loses everything that is not delivered here.
+     * exception. A protocol that does not support this loses everything that is not delivered here.
      */
     default UndeliveredTail salvage() {
         return UndeliveredTail.NONE;

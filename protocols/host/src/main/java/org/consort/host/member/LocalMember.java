@@ -619,11 +619,8 @@ public final class LocalMember {
         }
         if (end != End.LEFT && end != End.FAILED) {
             state.retained().retainAgain(state);
-        } else if (end == End.FAILED
-                && !context.isLeaveRequested()
-                && state.retained().index() > 0
-                && !state.retained().isResumed()) {
-            state.retained().abandon();
+        } else if (end == End.FAILED && !context.isLeaveRequested()) {
+            state.retained().abandonIfUnused();
         }
         if (context.phase() == Phase.MEMBER
                 && !isEjectedByModel

@@ -143,6 +143,7 @@ public final class Membership {
      * @param isForced whether an operator wants that; else no node is in the group any more
      */
     public void continueAlone(long line, boolean isForced) {
+        state.vote().forget();
         long last = state.lastIndex();
         View before = state.view();
         View view = state.viewAlone(line);

@@ -243,13 +243,13 @@ public final class RecoveryPolicy {
         Predicate<StateCopy> isComparable = copy -> copy.line() == own.line()
                 && copy.epoch() == own.epoch()
                 && !copy.tail().isEmpty();
-        return new TreeMap<>(others)
-                .entrySet().stream()
-                        .filter(node -> isComparable.test(node.getValue())
-                                && compareTails(node.getValue().tail(), tail) > 0)
-                        .max(Comparator.comparing(node -> node.getValue().tail(), RecoveryPolicy::compareTails))
-                        .filter(node -> others.values().stream()
-                                .allMatch(isComparable.or(copy -> prevails(node.getValue(), copy))));
+        Map<String, StateCopy> byName = new TreeMap<>(others);
+        return byName.entrySet().stream()
+                .filter(node -> isComparable.test(node.getValue())
+                        && compareTails(node.getValue().tail(), tail) > 0)
+                .max(Comparator.comparing(node -> node.getValue().tail(), RecoveryPolicy::compareTails))
+                .filter(node ->
+                        others.values().stream().allMatch(isComparable.or(copy -> prevails(node.getValue(), copy))));
     }
 
     private static int compareTails(List<Long> one, List<Long> other) {

@@ -1,5 +1,6 @@
 package org.consort.host.state;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,7 @@ import org.consort.host.wire.StateCopy.Kind;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.Settings;
+import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.UndeliveredTail;
@@ -158,9 +160,7 @@ public final class GroupState implements GroupSnapshot.Source {
         return new StateCopy(kind, isDurable(), view().line(), epoch(), lastIndex());
     }
 
-    /**
-     * What the protocol of a group in memory holds beyond the present state, with the last applied index after its progress. The blocks are borrowed.
-     */
+    /** Copies what the protocol of a group in memory holds beyond the present state, and appends the last applied index to its progress. */
     public UndeliveredTail undeliveredTail() {
         // After an exclusion or the end of its epoch, a protocol passes entries that the state does not get.
         if (context.phase() != Phase.MEMBER || isDurable() || isEpochEnding() || excluded.isPresent()) {
@@ -175,7 +175,7 @@ public final class GroupState implements GroupSnapshot.Source {
                 return UndeliveredTail.NONE;
             }
             progress.add(lastIndex());
-            return new UndeliveredTail(progress, tail.entries());
+            return new UndeliveredTail(progress, copyLogEntries(tail));
         } catch (Exception | Error e) {
             LOG.warn(
                     "CONSORT-H308 group={} the protocol can't return its undelivered entries: {}",
@@ -183,6 +183,22 @@ public final class GroupState implements GroupSnapshot.Source {
                     e.toString());
             return UndeliveredTail.NONE;
         }
+    }
+
+    private static List<UndeliveredTail.Entry> copyLogEntries(UndeliveredTail borrowed) {
+        List<UndeliveredTail.Entry> entries = new ArrayList<>();
+        for (UndeliveredTail.Entry entry : borrowed.entries()) {
+            if (!(entry instanceof UndeliveredTail.Ordered ordered)) {
+                entries.add(entry);
+            } else if (ordered.block().level() == Delivery.ATOMIC) {
+                Block block = ordered.block();
+                Slab bytes = Slab.of(
+                        ByteBuffer.allocate(block.length()).put(block.bytes()).flip());
+                entries.add(new UndeliveredTail.Ordered(
+                        new Block(block.origin(), block.level(), block.entries(), bytes, 0, block.length())));
+            }
+        }
+        return entries;
     }
 
     /** Identifies the present state. */

@@ -1,9 +1,7 @@
 package org.consort.host.state;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +9,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.consort.Delivery;
 import org.consort.View;
 import org.consort.host.context.GroupContext;
 import org.consort.host.log.GroupSnapshot;
@@ -23,8 +20,6 @@ import org.consort.host.wire.LogPosition;
 import org.consort.host.wire.StateCopy;
 import org.consort.host.wire.StateCopy.Kind;
 import org.consort.spi.MemoryShare;
-import org.consort.spi.Slab;
-import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -96,8 +91,10 @@ public final class RetainedState {
                 : new StateCopy(Kind.RETAINED, false, line, epoch, rank, tail.progress(), Optional.empty());
     }
 
-    /** Ranks this copy just below one that holds all its entries, for as long as that has its tail.
-     * A rank never rises, so two nodes can't both find that theirs is the best. */
+    /**
+     * Ranks this copy just below one that holds all its entries, for as long as that has its tail. A copy's rank never rises, so two nodes can't both
+     * find that theirs is the best.
+     */
     public void deferTo(StateCopy longer) {
         rank = Math.min(rank, longer.index());
     }
@@ -173,7 +170,7 @@ public final class RetainedState {
     private void remember(GroupState of, long nextLine) {
         // A join that has brought nothing new leaves the tail valid.
         if (index != of.lastIndex() || epoch != of.epoch() || line != of.view().line()) {
-            tail = copyOf(of.undeliveredTail());
+            tail = of.undeliveredTail();
             rank = of.lastIndex();
         }
         saveUnlessIn(of.view(), of.lastIndex(), of.lineage());
@@ -188,22 +185,6 @@ public final class RetainedState {
         others = Set.copyOf(of.otherNames());
         file = DivergenceLog.stateFile(
                 host.environment().dataDirectory(), host.requestedSettings().name(), of.view());
-    }
-
-    private static UndeliveredTail copyOf(UndeliveredTail borrowed) {
-        List<UndeliveredTail.Entry> entries = new ArrayList<>();
-        for (UndeliveredTail.Entry entry : borrowed.entries()) {
-            if (!(entry instanceof UndeliveredTail.Ordered ordered)) {
-                entries.add(entry);
-            } else if (ordered.block().level() == Delivery.ATOMIC) {
-                Block block = ordered.block();
-                Slab bytes = Slab.of(
-                        ByteBuffer.allocate(block.length()).put(block.bytes()).flip());
-                entries.add(new UndeliveredTail.Ordered(
-                        new Block(block.origin(), block.level(), block.entries(), bytes, 0, block.length())));
-            }
-        }
-        return new UndeliveredTail(borrowed.progress(), entries);
     }
 
     private void take(GroupState of, boolean asSpare) {
@@ -372,6 +353,13 @@ public final class RetainedState {
     public void abandon() {
         save();
         discard();
+    }
+
+    /** The member has failed. Saves a copy that its state machines have not continued from. */
+    public void abandonIfUnused() {
+        if (index != 0 && !isResumed) {
+            abandon();
+        }
     }
 
     /** Saves this state to a file if the state that replaces it may lack some of its entries. */
