@@ -20,6 +20,7 @@ import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.Trace;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -130,6 +131,14 @@ class SilentMemberTest {
                     run(stack.plan.with(isSaturated(seed) ? stack.saturated : Map.of()), failure, victims, seed));
         }
         assertEquals(List.of(), tooLong);
+    }
+
+    /** Their requests for the backlog are lost with their links. */
+    @Test
+    void the_ring_does_not_wait_for_the_timeouts_of_mute_members_that_return() {
+        assertEquals(
+                List.of(),
+                run(Stack.RING.plan.with(Stack.RING.saturated), Failure.MUTE, new Victims(5, Set.of(1, 4)), 97));
     }
 
     /** A ring of more than eight members has only a few of them probe all others. */

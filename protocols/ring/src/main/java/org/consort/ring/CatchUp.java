@@ -1,7 +1,10 @@
 package org.consort.ring;
 
+import org.consort.MemberId;
 import org.consort.ring.Probe.Contact;
+import org.consort.spi.Frame;
 import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.transport.Channel;
 
 /**
  * Fetches what a bypassed member has missed from the {@link Backlog} of another member, one frame at a time. It receives only blocks that
@@ -54,8 +57,9 @@ final class CatchUp {
             }
         }
         isRequestPending = false;
+        int previous = donor;
         for (int step = 1; step <= ring.size() && !isRequestPending; step++) {
-            int rank = (donor + step) % ring.size();
+            int rank = (previous + step) % ring.size();
             if (rank != ring.self() && !monitor.isLate(rank)) {
                 donor = rank;
                 sendRequest(nowNanos);
@@ -79,6 +83,11 @@ final class CatchUp {
         unansweredNanos = 0;
     }
 
+    /** A request may be lost with its link. The ring may soon wait for this member, so the next one must not wait for the timeout. */
+    void linkDown(MemberId peer) {
+        isRequestPending &= !peer.equals(ring.id(donor));
+    }
+
     private void unanswered(long waitedNanos) {
         unansweredNanos += waitedNanos;
         if (unansweredNanos > REPORT_NANOS && !acceptor.isFrozen()) {
@@ -89,12 +98,10 @@ final class CatchUp {
     }
 
     private void sendRequest(long nowNanos) {
-        isRequestPending = true;
+        Frame request = ring.id()
+                .begin(context.frame(), MessageKind.CATCH_UP)
+                .putLong(log.numbers().known() + 1);
+        isRequestPending = context.send(ring.id(donor), request) == Channel.Offer.ACCEPTED;
         requestedNanos = nowNanos;
-        context.send(
-                ring.id(donor),
-                ring.id()
-                        .begin(context.frame(), MessageKind.CATCH_UP)
-                        .putLong(log.numbers().known() + 1));
     }
 }

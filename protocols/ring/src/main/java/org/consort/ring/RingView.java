@@ -227,6 +227,7 @@ final class RingView {
         if (topology.hasNeighbours() && peer.equals(topology.successorId())) {
             handshake.interrupted(nowNanos);
         }
+        catchUp.linkDown(peer);
     }
 
     void frame(ReceivedFrame frame, long nowNanos) {

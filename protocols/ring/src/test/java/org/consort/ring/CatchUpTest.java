@@ -46,6 +46,19 @@ class CatchUpTest {
         assertEquals(3, requests());
     }
 
+    @Test
+    void a_request_is_repeated_as_soon_as_its_link_breaks() {
+        catchUp.tick(0);
+
+        catchUp.linkDown(ring.id(1));
+        catchUp.tick(20 * MILLI);
+        assertEquals(1, requests());
+
+        catchUp.linkDown(ring.id(0));
+        catchUp.tick(40 * MILLI);
+        assertEquals(2, requests());
+    }
+
     private void hearOnlyTheOtherMember(long fromMillis, long toMillis) {
         for (long millis = fromMillis; millis < toMillis; millis += 20) {
             monitor.onFrame(1, MessageKind.PROBE);
