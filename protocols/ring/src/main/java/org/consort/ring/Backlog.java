@@ -1,6 +1,5 @@
 package org.consort.ring;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -55,10 +54,7 @@ final class Backlog {
 
     /** A block with the same content in a slab of its own. */
     static Block copyOf(Block block) {
-        byte[] bytes = new byte[block.length()];
-        block.slab().bytes().get(block.offset(), bytes);
-        Slab slab = Slab.of(ByteBuffer.wrap(bytes));
-        return new Block(block.origin(), block.level(), block.entries(), slab, 0, bytes.length);
+        return new Block(block.origin(), block.level(), block.entries(), Slab.copyOf(block.bytes()), 0, block.length());
     }
 
     /** Adds the next block that this member delivers. */

@@ -84,7 +84,7 @@ public final class GroupSearch {
     }
 
     /** The configured seeds. */
-    public Discovery discovery() {
+    Discovery discovery() {
         return discovery;
     }
 

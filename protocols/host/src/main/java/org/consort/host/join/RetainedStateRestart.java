@@ -171,7 +171,6 @@ final class RetainedStateRestart {
     private boolean applyTail(long line) {
         try {
             membership.salvage(state.retained().tail(), line, true);
-
         } catch (RuntimeException | Error e) {
             LOG.warn("CONSORT-H308 group={} the protocol's undelivered entries can't be applied", context.name(), e);
             state.retained().dropTail(search.seeds().copies().values());

@@ -1,6 +1,5 @@
 package org.consort.host.state;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -192,8 +191,7 @@ public final class GroupState implements GroupSnapshot.Source {
                 entries.add(entry);
             } else if (ordered.block().level() == Delivery.ATOMIC) {
                 Block block = ordered.block();
-                Slab bytes = Slab.of(
-                        ByteBuffer.allocate(block.length()).put(block.bytes()).flip());
+                Slab bytes = Slab.copyOf(block.bytes());
                 entries.add(new UndeliveredTail.Ordered(
                         new Block(block.origin(), block.level(), block.entries(), bytes, 0, block.length())));
             }

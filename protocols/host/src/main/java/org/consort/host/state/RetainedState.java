@@ -175,7 +175,6 @@ public final class RetainedState {
         }
         saveUnlessIn(of.view(), of.lastIndex(), of.lineage());
         index = of.lastIndex();
-
         epoch = of.epoch();
         protocol = of.namedStack().protocol();
         line = of.view().line();
