@@ -72,6 +72,10 @@ final class Help {
           --keep-running  leave the group running at the end, and print how to reach it
           --plain         print plain lines, no live display
 
+        example control|database|equilibrium|memory
+        Run the example of a model's guide in three processes
+        It prints their IDs. If you kill one, a replacement continues its work.
+
         standby SERVICE [--address ADDRESS/PREFIX] [--device DEVICE] [--check COMMAND] [--fence COMMAND] [--name NAME] [--lease DURATION] [--start-timeout DURATION] [--check-timeout DURATION] [--stop-timeout DURATION] [--group GROUP] [--home DIR] [--at HOST:PORT] [--token FILE] -- PROGRAM...
         Run a daemon on exactly one of the machines that run this command
         The program must stay in the foreground. See docs/guide/standby.md.

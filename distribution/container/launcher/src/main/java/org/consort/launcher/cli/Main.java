@@ -22,6 +22,7 @@ import org.consort.launcher.client.Terminal;
 import org.consort.launcher.client.TrustedPaths;
 import org.consort.launcher.client.WatchOption;
 import org.consort.launcher.doctor.Doctor;
+import org.consort.launcher.sandbox.ExampleRun;
 import org.consort.launcher.sandbox.Sandbox;
 
 /** The entry point of {@code bin/consort}. The system property {@code consort.base} names the distribution. */
@@ -88,6 +89,7 @@ public final class Main {
             case "run" -> System.out.println(container.run());
             case "stop" -> container.stop(line.has("--force"));
             case "upgrade" -> new UpgradeCommand(BASE, home, line).run();
+            case "example" -> ExampleRun.run(operands);
             case "prepare" -> Lifecycle.archiveClasses(BASE);
             case "completion" -> Help.completion(operands).forEach(System.out::println);
             case "version" ->

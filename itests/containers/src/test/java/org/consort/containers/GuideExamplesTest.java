@@ -1,0 +1,104 @@
+package org.consort.containers;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.consort.processes.Await;
+import org.consort.processes.NodeProcess;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the command in each model's guide, and kills a member halfway. */
+@Tag("full")
+class GuideExamplesTest {
+
+    private final Path output;
+
+    GuideExamplesTest(@TempDir Path folder) {
+        output = folder.resolve("output");
+    }
+
+    @Test
+    void every_seat_is_sold_and_paid_for_once() throws Exception {
+        String result = runAndKill("database", "sees 150 seats sold");
+
+        int sold = 0;
+        for (MatchResult bill : find("paid (\\d+) for (\\d+) seats", result)) {
+            int seats = Integer.parseInt(bill.group(2));
+            assertEquals(10 * seats, Integer.parseInt(bill.group(1)), result);
+            sold += seats;
+        }
+        assertEquals(300, sold, result);
+    }
+
+    @Test
+    void the_members_end_when_the_command_is_killed() throws Exception {
+        try (NodeProcess command = start("database")) {
+            awaitOutput("kill -9");
+            assertEquals(3, command.process().children().count());
+        }
+
+        Await.until("the end of the members", () -> members().isEmpty(), this::printed);
+    }
+
+    @Test
+    void an_unknown_name_is_answered_with_the_known_ones() throws Exception {
+        ConsortScript.run("example", "databse").expect(1).prints("database");
+    }
+
+    /** Kills the founder when it prints this text. Returns the result that all members have printed. */
+    private String runAndKill(String guide, String halfway) throws Exception {
+        try (NodeProcess command = start(guide)) {
+            awaitOutput("member-0 " + halfway);
+            members().get(0).destroyForcibly();
+            Await.until("the end of the example", () -> !command.process().isAlive(), this::printed);
+            assertEquals(0, command.process().exitValue(), printed());
+        }
+        assertTrue(printed().contains("member-0 was killed"), printed());
+        assertEquals(List.of(), members());
+        List<String> results = find("member-\\d result: (.*)", printed()).stream()
+                .map(line -> line.group(1))
+                .toList();
+        assertEquals(List.of(results.get(0), results.get(0), results.get(0)), results);
+        return results.get(0);
+    }
+
+    private NodeProcess start(String guide) throws Exception {
+        String text = Files.readString(Path.of("../../docs/guide", guide + ".md"));
+        List<MatchResult> commands = find("(?m)^distribution/consort (example .*)", text);
+        assertFalse(commands.isEmpty(), "the guide has no command");
+        return ConsortScript.program(List.of(commands.get(0).group(1).split(" ")))
+                .env("JDK_JAVA_OPTIONS", "-Djava.io.tmpdir=" + output.getParent())
+                .outputTo(output)
+                .start();
+    }
+
+    /** The processes that are still running, oldest first. A zombie has no command. */
+    private List<ProcessHandle> members() throws Exception {
+        return find("is process (\\d+)", printed()).stream()
+                .map(line -> ProcessHandle.of(Long.parseLong(line.group(1))))
+                .flatMap(Optional::stream)
+                .filter(process -> process.info().command().isPresent())
+                .toList();
+    }
+
+    private void awaitOutput(String text) throws Exception {
+        Await.until(text, () -> printed().contains(text), this::printed);
+    }
+
+    private String printed() throws Exception {
+        return Files.readString(output);
+    }
+
+    private static List<MatchResult> find(String regex, String text) {
+        return Pattern.compile(regex).matcher(text).results().toList();
+    }
+}
