@@ -27,7 +27,14 @@ public non-sealed interface ChangeHandler extends Handler {
      */
     default void commit(ChangeExecution execution, Decision decision) {}
 
-    /** Undoes what {@link #prepare} did. Called at every member that called {@code prepare}, even if that call failed. Must not fail. */
+    /**
+     * Undoes what {@link #prepare} did. Each call of {@code prepare}, even a failed one, is followed by exactly one {@code commit} or
+     * {@code rollback} on the same handler, unless the process ends. Must not fail.
+     *
+     * <p>A handler can't wait for the decision if it is closed, if its member leaves or rejoins, or if the model's bundle is updated. It then
+     * rolls back with a local decision that has no results. The group may still commit the change, and this member then gets it like one that
+     * was not a target.
+     */
     default void rollback(ChangeExecution execution, Decision decision) {}
 
     /**

@@ -13,9 +13,9 @@ import org.consort.Registration;
  * {@link CommitRule} then decides whether all members commit it or roll it back, and the decision is added to the history. Every change is
  * decided at the latest when its timeout expires.
  *
- * <p>Get it with {@code group.get(Control.class)}. The object remains valid until the node leaves the group. Register handlers right after
- * {@code join}, before waiting for {@code joined()}. Until a type has a handler, up to 4 MiB of its changes are buffered. Beyond that, the
- * type can no longer be used at this member. Handlers and rules stay registered when this node is declared dead and rejoins. They apply
+ * <p>Get it with {@code group.get(Control.class)}. The object remains valid until the node leaves the group. Handlers may be registered and
+ * closed at any time: a member without a handler keeps the type's state for a later one.
+ * Handlers and rules stay registered when this node is declared dead and rejoins. They apply
  * from the first change that the new incarnation sees, after a {@link Handler#restore}.
  *
  * <p>While this node is not in the group's view, submissions fail with {@link org.consort.Outcome.Reason#NOT_A_MEMBER}; while the model's
@@ -27,12 +27,12 @@ public interface Control {
     /**
      * Registers the handler for a change type at this node, until the registration is closed. It stays registered when the node rejoins. If
      * the group has changed the type's state before, the handler first gets that state ({@link Handler#restore}) and the changes committed
-     * since. Closing saves the handler's state, so that another handler can take over.
+     * since. Closing does not block. The handler then gets its queued calls, a {@link ChangeHandler#rollback} for each undecided change that it
+     * has prepared, and a last {@link Handler#snapshot}, from which the next handler continues.
      *
      * @param type 1 to 64 characters of {@code [A-Za-z0-9._-]}; names that begin with {@code consort.} are reserved
      * @throws IllegalArgumentException if the name is invalid
-     * @throws IllegalStateException if the type has a handler at this member, or changes were missed because it had none for too long, or
-     *     the group already has 1,024 other types
+     * @throws IllegalStateException if the type has a handler at this member, or the group already has 1,024 other types
      */
     Registration register(String type, Handler handler);
 
@@ -49,7 +49,7 @@ public interface Control {
      * Submits a change whose type is registered at this member. Its argument is copied before the call returns.
      *
      * @return the decision, which may be a rollback: see {@link Decision#committed}. Fails with {@link NotExecutedException} if
-     *     the change was not ordered, and with {@link OutcomeUnknownException} if it may have been. The latter also happens when this node drops out of the
+     *     no member has executed it, and with {@link OutcomeUnknownException} if some may have. The latter also happens when this node drops out of the
      *     group before it learns of the decision. The future completes as soon as the decision is made; the handler's
      *     {@code commit} may still be running.
      */

@@ -7,12 +7,13 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * A committed change, kept for a handler that is registered later.
+ * A committed change.
  *
  * @param decision empty for an inline change
  */
 record CommittedChange(ChangeExecution execution, Optional<Decision> decision) {
 
+    /** Roughly the memory that it takes. The same at all members. */
     int sizeBytes() {
         int results = decision.map(d -> d.results().size()).orElse(0);
         return 256 + execution.argument().remaining() + 256 * results;

@@ -79,12 +79,6 @@ final class ControlApi implements Control {
         if (at.isEmpty()) {
             return notYet();
         }
-        if (!at.get().handlers().hasRoomFor(type)) {
-            return rejected(Outcome.Reason.REFUSED, HandlerRegistry.whyNoRoom(type));
-        }
-        if (at.get().handlers().hasMissed(type)) {
-            return rejected(Outcome.Reason.NO_SUCH_TARGET, HandlerRegistry.whyMissed(type));
-        }
         if (!(handler.get() instanceof ChangeHandler voted)) {
             MemberId self = at.get().self();
             return at.get()
@@ -132,11 +126,11 @@ final class ControlApi implements Control {
         Map<String, String> all = new TreeMap<>();
         all.put("control.history.count", String.valueOf(head.count()));
         all.put("control.history.head", head.hash());
+        all.put("control.checkpoints", counters.checkpoints.toString());
         all.put("control.committed", counters.committed.toString());
         all.put("control.expired", counters.expired.toString());
         all.put("control.handler.failures", counters.handlerFailures.toString());
         all.put("control.malformed", counters.malformed.toString());
-        all.put("control.missed", counters.missed.toString());
         all.put("control.refused", counters.refused.toString());
         all.put("control.rolledback", counters.rolledBack.toString());
         return all;

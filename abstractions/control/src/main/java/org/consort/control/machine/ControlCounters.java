@@ -9,5 +9,5 @@ final class ControlCounters extends ModelCounters {
     final LongAdder rolledBack = new LongAdder();
     final LongAdder expired = new LongAdder();
     final LongAdder handlerFailures = new LongAdder();
-    final LongAdder missed = new LongAdder();
+    final LongAdder checkpoints = new LongAdder();
 }

@@ -42,6 +42,7 @@ public final class ControlFactory implements ModelFactory {
     @Override
     public Model create(Settings settings, Group group) {
         Settings known = settings.allow(List.of(RECORDS));
-        return new ControlModel(group, (int) known.number(RECORDS, RECORDS_BY_DEFAULT, 16, Limits.RECORDS));
+        return new ControlModel(
+                group, (int) known.number(RECORDS, RECORDS_BY_DEFAULT, 16, Limits.RECORDS), Checkpoints.Sizes.DEFAULT);
     }
 }

@@ -1,6 +1,7 @@
 package org.consort.control.machine;
 
 import java.util.Map;
+import java.util.concurrent.ConcurrentMap;
 import org.consort.Group;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.StateMachine;
@@ -15,10 +16,12 @@ final class ControlModel implements Model {
     private final LocalRegistry registry = new LocalRegistry();
     private final ControlApi api;
     private final int historyRecords;
+    private final Checkpoints.Sizes sizes;
 
-    ControlModel(Group group, int historyRecords) {
+    ControlModel(Group group, int historyRecords, Checkpoints.Sizes sizes) {
         this.api = new ControlApi(group, registry);
         this.historyRecords = historyRecords;
+        this.sizes = sizes;
     }
 
     @Override
@@ -28,7 +31,12 @@ final class ControlModel implements Model {
 
     @Override
     public StateMachine machine(StateMachineContext context) {
-        return new ControlStateMachine(context, registry, historyRecords);
+        return new ControlStateMachine(context, registry, historyRecords, sizes);
+    }
+
+    @Override
+    public void attach(ConcurrentMap<String, Object> shared) {
+        registry.share(shared);
     }
 
     @Override

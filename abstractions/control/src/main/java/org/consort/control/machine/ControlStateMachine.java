@@ -31,7 +31,7 @@ import org.consort.spi.protocol.Tally;
 /**
  * Decides every change the same way at every member.
  *
- * <p>It connects three parts that run on different threads. <em>Replicated state</em>: history, members and pending changes.
+ * <p>It connects three parts that run on different threads. <em>Replicated state</em>: history, members, pending changes and {@link Checkpoints}.
  * Only log events (an entry, a tally, a view) modify it, on the group's thread. <em>User code</em>: {@link HandlerRegistry}
  * runs it in the order of the log, voted handlers on worker threads; their results come back as answers. <em>Callers</em>:
  * they use {@link ControlApi} on any thread. It outlives this state machine and finds the serving one in the
@@ -49,6 +49,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
     static final int CHANGE = 2;
     static final int EXPIRE = 3;
     static final int VERDICT = 4;
+    static final int CHECKPOINT = 5;
 
     /** The built-in type that compares histories. */
     static final String HEADS = "consort.heads";
@@ -59,17 +60,20 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
     private final LocalRegistry registry;
     private final ControlCounters counters;
     private final HandlerRegistry handlerRegistry;
+    private final Checkpoints checkpoints;
     private final HashChain chain;
     private final Map<Long, PendingChange> pending = new TreeMap<>();
     private ConflictQueue<PendingChange> conflicts = new ConflictQueue<>(PendingChange::conflictsWith);
     private List<Member> members = List.of();
     private int pendingBytes;
 
-    ControlStateMachine(StateMachineContext context, LocalRegistry registry, int historyRecords) {
+    ControlStateMachine(
+            StateMachineContext context, LocalRegistry registry, int historyRecords, Checkpoints.Sizes sizes) {
         super(context, registry.counters());
         this.registry = registry;
         this.counters = registry.counters();
         this.handlerRegistry = new HandlerRegistry(context, registry);
+        this.checkpoints = new Checkpoints(context, handlerRegistry, sizes);
         this.chain = new HashChain(historyRecords);
     }
 
@@ -92,6 +96,10 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
             case CHANGE -> open(entry, in.getRestView());
             case EXPIRE -> expire(entry, in);
             case VERDICT -> verdict(entry, in);
+            case CHECKPOINT -> {
+                checkpoints.apply(entry, in);
+                yield NOTHING;
+            }
             default -> throw new MalformedException("an entry of kind " + kind);
         };
     }
@@ -123,6 +131,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
         enter();
         registry.reaches(this, view);
         members = view.members();
+        checkpoints.viewChanged(view);
         if (view.contains(self())) {
             handlerRegistry.endReplay();
         }
@@ -138,7 +147,9 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
     public void alarm(long token) {
         enter();
         PendingChange change = pending.get(token >>> 1);
-        if (change != null && (token & 1) == 0) {
+        if (token == Checkpoints.ALARM) {
+            checkpoints.alarm();
+        } else if (change != null && (token & 1) == 0) {
             submit(new ByteWriter(16).putByte(EXPIRE).putLong(change.index()));
             // Repeat until it is decided: the entry may be rejected, or lost with the view.
             context().callAfter(RETRY_NANOS, token);
@@ -158,32 +169,35 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
     }
 
     @Override
-    public boolean isComplete() {
-        return !handlerRegistry.hasMissedAny();
-    }
-
-    @Override
     public boolean isAwaited() {
         return pending.values().stream().anyMatch(change -> change.caller().isPresent());
     }
 
     @Override
     public void stop() {
+        handlerRegistry.stop();
         pending.values().forEach(change -> forget(change, "this member stopped before the change was decided"));
     }
 
     /** The replicated state, together with these handler states. */
     SavedState save(List<SavedHandlerState> handlers) {
         ByteBuffer open = SavedState.writePending(pending.values(), pending.size());
-        return new SavedState(chain.tip(), chain.links(), members, open, handlers);
+        return new SavedState(chain.tip(), chain.links(), members, open, handlers, checkpoints.save());
     }
 
     private ByteBuffer inline(Entry entry, ByteReader in) {
         ByteBuffer whole = in.copy().getRestView();
         String type = Names.read(in);
+        Optional<ByteBuffer> refusal = checkpoints.admit(type, entry, members);
+        if (refusal.isPresent()) {
+            counters.refused.increment();
+            return entry.isLocal() ? refusal.get() : NOTHING;
+        }
         Receipt receipt = receipt(entry);
-        InlineChangeCodec.Done done =
-                handlerRegistry.inline(new ChangeExecution(type, in.getRestView(), receipt, entry.sender()));
+        CommittedChange change = new CommittedChange(
+                new ChangeExecution(type, in.getRestView(), receipt, entry.sender()), Optional.empty());
+        checkpoints.committed(change);
+        InlineChangeCodec.Done done = handlerRegistry.inline(change.execution());
         chain.append(
                 new HashChain.Facts(receipt, entry.index(), type, entry.sender(), Decision.Status.COMMITTED),
                 whole,
@@ -203,6 +217,12 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
                     Outcome.Reason.BUSY,
                     "the group has " + Limits.PENDING
                             + " undecided changes, or they use too many bytes: try again later");
+        }
+        Optional<ByteBuffer> refusal =
+                proposal.type().equals(HEADS) ? Optional.empty() : checkpoints.admit(proposal.type(), entry, members);
+        if (refusal.isPresent()) {
+            counters.refused.increment();
+            return entry.isLocal() ? refusal.get() : NOTHING;
         }
         Receipt receipt = receipt(entry);
         PendingChange change = new PendingChange(
@@ -310,8 +330,12 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
                 change.entry(),
                 new ByteWriter(256).putList(results, ValueCodec::result).buffer());
         count(status);
-        if (!type.equals(HEADS)) {
-            handlerRegistry.settle(change, decision);
+        if (!decision.committed()) {
+            handlerRegistry.rollback(change, decision);
+        } else if (!type.equals(HEADS)) {
+            CommittedChange committed = new CommittedChange(change.execution(), Optional.of(decision));
+            checkpoints.committed(committed);
+            handlerRegistry.commit(change.proposal().scope(), committed);
         }
         handlerRegistry.reached(chain.tip());
         change.caller()
@@ -354,6 +378,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
             members = saved.members();
             chain.restore(saved.tip(), saved.links());
             handlerRegistry.adopt(saved.types());
+            checkpoints.adopt(saved.checkpoints());
         });
         registry.serving()
                 .ifPresent(previous -> handlerRegistry.succeed(

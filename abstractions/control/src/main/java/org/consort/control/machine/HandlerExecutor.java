@@ -1,5 +1,6 @@
 package org.consort.control.machine;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -11,6 +12,8 @@ import java.util.function.Supplier;
  * that arrive in the meantime.
  */
 final class HandlerExecutor {
+
+    static final CompletableFuture<?> NOW = CompletableFuture.completedFuture(true);
 
     private final ConcurrentLinkedQueue<Step> events = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<Step> ready = new ConcurrentLinkedQueue<>();
@@ -24,8 +27,13 @@ final class HandlerExecutor {
      * @param workers runs a task on a worker thread
      */
     void post(ChangeScope scope, Runnable body, Consumer<Runnable> workers) {
+        postAfter(NOW, scope, body, workers);
+    }
+
+    /** Posts a step that also waits for a future, without occupying a worker. */
+    void postAfter(CompletableFuture<?> after, ChangeScope scope, Runnable body, Consumer<Runnable> workers) {
         unfinished.incrementAndGet();
-        handle(new Step(scope, body, workers));
+        handle(new Step(after, scope, body, workers));
     }
 
     /** Number of steps that were posted and have not finished. */
@@ -74,6 +82,10 @@ final class HandlerExecutor {
     }
 
     private void launch(Step step) {
+        if (!step.after.isDone()) {
+            var unused = step.after.thenRun(() -> launch(step));
+            return;
+        }
         ready.add(step);
         step.workers.accept(() -> {
             // The thread that removes the step from the queue runs it: this worker, or a thread that called help()
@@ -95,12 +107,14 @@ final class HandlerExecutor {
     }
 
     private static final class Step {
+        private final CompletableFuture<?> after;
         private final ChangeScope scope;
         private final Runnable body;
         private final Consumer<Runnable> workers;
         private volatile boolean finished;
 
-        private Step(ChangeScope scope, Runnable body, Consumer<Runnable> workers) {
+        private Step(CompletableFuture<?> after, ChangeScope scope, Runnable body, Consumer<Runnable> workers) {
+            this.after = after;
             this.scope = scope;
             this.body = body;
             this.workers = workers;

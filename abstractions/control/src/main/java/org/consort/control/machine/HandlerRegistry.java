@@ -34,14 +34,10 @@ final class HandlerRegistry {
     private final LocalRegistry registry;
     private final ControlCounters counters;
     private final MemberId self;
-    private final Set<String> missed = ConcurrentHashMap.newKeySet();
     private final Map<String, HandlerSlot> slots = new TreeMap<>();
 
     /** The keys of the slots, for other threads. */
     private final Set<String> types = ConcurrentHashMap.newKeySet();
-
-    /** The changes whose {@code prepare} was discarded, by index. They need no rollback. */
-    private final Set<Long> unprepared = ConcurrentHashMap.newKeySet();
 
     /** The handlers that are ahead of this state machine while it replays the log. They get no calls until it has caught up. */
     private List<RegisteredHandler> ahead = List.of();
@@ -50,7 +46,7 @@ final class HandlerRegistry {
 
     private volatile boolean superseded;
     private volatile boolean distrusted;
-    private int backlogBytes;
+    private volatile boolean stopped;
 
     HandlerRegistry(StateMachineContext context, LocalRegistry registry) {
         this.context = context;
@@ -59,46 +55,14 @@ final class HandlerRegistry {
         this.self = context.group().self();
     }
 
-    /** True if any type can't be used at this member any more. */
-    boolean hasMissedAny() {
-        return !missed.isEmpty();
-    }
-
-    /** True if the type can't be used at this member any more. Any thread. */
-    boolean hasMissed(String type) {
-        return missed.contains(type);
-    }
-
-    /**
-     * Any thread.
-     *
-     * @throws IllegalStateException if the type can't be used at this member any more
-     */
-    void checkNothingMissed(String type) {
-        if (hasMissed(type)) {
-            throw new IllegalStateException(whyMissed(type));
-        }
-    }
-
     /** The types that count towards the limit. Any thread. */
     Set<String> types() {
         return types;
     }
 
-    /** False if the type is new and the limit is reached. Any thread. */
-    boolean hasRoomFor(String type) {
-        return types.size() < Limits.TYPES || types.contains(type);
-    }
-
     static String whyNoRoom(String type) {
         return "change type '" + type + "': the group already has the maximum of " + Limits.TYPES
                 + " types: use fewer types, and distinguish changes by their arguments";
-    }
-
-    static String whyMissed(String type) {
-        return "change type '" + type
-                + "': this member missed changes, because no handler was registered when they arrived; register before joining completes,"
-                + " and restart this node";
     }
 
     /** Another state machine serves the handlers from now on. They prepare nothing more for this one, but still get its decisions. Any thread. */
@@ -130,7 +94,7 @@ final class HandlerRegistry {
 
     private boolean isAttached(RegisteredHandler registered) {
         HandlerSlot slot = slots.get(registered.type());
-        return slot != null && registered.used().get() && slot.handler().equals(Optional.of(registered.handler()));
+        return slot != null && slot.registered().equals(Optional.of(registered));
     }
 
     /** The history has grown. If it is now what the handlers have seen, they continue with their own state. */
@@ -143,36 +107,32 @@ final class HandlerRegistry {
         }
     }
 
-    /** The handler restores its own snapshot, which discards the changes that it has only prepared. */
+    /** The handler will restore its own snapshot. */
     private void keepOwnState(RegisteredHandler registered) {
-        String type = registered.type();
-        backlogBytes -= slot(type).miss();
-        missed.remove(type);
-        HandlerSlot slot = HandlerSlot.empty();
-        slot.detach(capture(type, registered.handler()));
-        slots.put(type, slot);
+        slot(registered.type()).detach(capture(registered.type(), registered.handler()));
     }
 
     /** Attaches the handlers that were ahead. If the group's history does not contain theirs, they get the group's state. */
     void endReplay() {
         List<RegisteredHandler> waiting = ahead;
         ahead = List.of();
-        waiting.forEach(this::attach);
+        waiting.forEach(registered -> follow(registered.type()));
     }
 
-    /** A handler was registered. Any thread. */
-    void handlerAdded(RegisteredHandler registered) {
-        context.execute(() -> attach(registered));
-    }
-
-    /** A handler's registration was closed. Any thread. */
-    void handlerRemoved(RegisteredHandler registered) {
-        context.execute(() -> detach(registered));
+    /** A handler was registered, or its registration was closed. Any thread. */
+    void registrationChanged(String type) {
+        context.execute(() -> follow(type));
     }
 
     /** Attaches all registered handlers, each with the state that is kept for it. */
     void begin() {
-        registry.handlers().forEach(this::attach);
+        registry.handlers().forEach(registered -> follow(registered.type()));
+    }
+
+    /** The handlers get no more decisions from this state machine. */
+    void stop() {
+        stopped = true;
+        rollBackUndecided();
     }
 
     /** Executes an inline change. The submitter gets the result, or the reason for the failure. */
@@ -181,7 +141,7 @@ final class HandlerRegistry {
         if (slot.handler().orElse(null) instanceof InlineHandler handler) {
             return run(handler, execution);
         }
-        keep(execution.type(), new CommittedChange(copy(execution), Optional.empty()));
+        commit(ChangeScope.whole(execution.type()), new CommittedChange(copy(execution), Optional.empty()));
         return new InlineChangeCodec.Done(
                 false, InlineChangeCodec.text("no inline handler for type '" + execution.type() + "' yet"));
     }
@@ -204,35 +164,88 @@ final class HandlerRegistry {
                     + " steps behind: its handlers are too slow, or one never returns"));
             return;
         }
-        change.preparer(handler);
+        RegisteredHandler registered = slot(type).registered().orElseThrow();
+        change.preparer(registered);
         ChangeExecution execution = change.execution();
         post(change.proposal().scope(), () -> {
-            if (superseded) {
-                unprepared.add(change.index());
-            } else {
+            if (!superseded && !stopped) {
+                registered.prepared().put(change.index(), execution);
                 answer.accept(prepared(handler, execution));
             }
         });
     }
 
-    /** Lets the handler commit a decided change, or roll it back if it was prepared here. */
-    void settle(PendingChange change, Decision decision) {
-        String type = change.proposal().type();
-        ChangeExecution execution = change.execution();
-        Optional<Handler> present = slot(type).handler();
-        if (!(present.orElse(null) instanceof ChangeHandler handler)) {
-            if (decision.committed()) {
-                keep(type, new CommittedChange(execution, Optional.of(decision)));
-            }
-        } else if (decision.committed()) {
-            post(change.proposal().scope(), type, () -> handler.commit(execution, decision));
-        } else if (change.preparer().equals(present)) {
-            post(change.proposal().scope(), type, () -> {
-                if (!unprepared.remove(change.index())) {
-                    handler.rollback(execution, decision);
-                }
-            });
+    /** Lets the handler commit a change, or keeps it for a later handler. */
+    void commit(ChangeScope scope, CommittedChange change) {
+        HandlerSlot slot = slot(scope.type());
+        RegisteredHandler registered = slot.registered().orElse(null);
+        if (registered == null) {
+            slot.keep(change);
+        } else if (registered.handler() instanceof InlineHandler) {
+            deliver(registered, change);
+        } else {
+            post(scope, scope.type(), () -> deliver(registered, change));
         }
+    }
+
+    /** The submitter may have had the other kind of handler. The change is part of the state all the same. */
+    private void deliver(RegisteredHandler registered, CommittedChange change) {
+        ChangeExecution execution = change.execution();
+        if (registered.handler() instanceof InlineHandler inline) {
+            run(inline, execution);
+        } else if (registered.handler() instanceof ChangeHandler voted) {
+            registered.prepared().remove(execution.receipt().index());
+            voted.commit(
+                    execution, change.decision().orElseGet(() -> withoutVote(execution, Decision.Status.COMMITTED)));
+        }
+    }
+
+    /** Lets the handler that has prepared a change roll it back, unless it already has. */
+    void rollback(PendingChange change, Decision decision) {
+        ChangeScope scope = change.proposal().scope();
+        change.preparer().ifPresent(preparer -> post(scope, scope.type(), () -> undo(preparer, decision)));
+    }
+
+    private static void undo(RegisteredHandler preparer, Decision decision) {
+        ChangeExecution execution =
+                preparer.prepared().remove(decision.receipt().index());
+        if (execution != null) {
+            ((ChangeHandler) preparer.handler()).rollback(execution, decision);
+        }
+    }
+
+    private void rollBackUndecided() {
+        slots.values().forEach(slot -> slot.registered().ifPresent(this::rollBackUndecided));
+    }
+
+    /** Ends every change that a handler has prepared, after its queued steps. This step runs even if an ejection discards those. */
+    private void rollBackUndecided(RegisteredHandler registered) {
+        if (registered.handler() instanceof InlineHandler
+                || (registry.executor().unfinished() == 0
+                        && registered.prepared().isEmpty())) {
+            return;
+        }
+        String type = registered.type();
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        registry.rollsBack(type, done);
+        Runnable step = () -> {
+            for (ChangeExecution execution :
+                    registered.prepared().descendingMap().values()) {
+                guard(type, () -> undo(registered, withoutVote(execution, Decision.Status.ROLLED_BACK)));
+            }
+            done.complete(true);
+        };
+        registry.executor().post(ChangeScope.whole(type), step, this::work);
+    }
+
+    private static Decision withoutVote(ChangeExecution execution, Decision.Status status) {
+        return new Decision(execution.receipt(), execution.receipt().index(), status, List.of());
+    }
+
+    /** See {@link HandlerSlot#checkpoint}. */
+    void checkpoint(String type, byte[] state, long laterBytes) {
+        counters.checkpoints.increment();
+        slot(type).checkpoint(state, laterBytes);
     }
 
     /** The current state of all types; see {@link SavedHandlerState}. */
@@ -241,7 +254,7 @@ final class HandlerRegistry {
         slots.forEach((type, slot) -> {
             if (slot.handler().isPresent()) {
                 Handler handler = slot.handler().get();
-                saved.add(new SavedHandlerState(type, Optional.of(capture(type, handler)), List.of(), false));
+                saved.add(new SavedHandlerState(type, Optional.of(capture(type, handler)), List.of()));
             } else if (!slot.isBare()) {
                 // An empty slot only means that this member has looked the type up, so it is not part of the state.
                 saved.add(slot.kept(type));
@@ -252,20 +265,13 @@ final class HandlerRegistry {
 
     /** Replaces the local state with another member's saved state. The caller must call {@link #begin} next. */
     void adopt(List<SavedHandlerState> saved) {
+        rollBackUndecided();
         slots.clear();
         types.clear();
-        missed.clear();
         saved.forEach(s -> {
             slots.put(s.type(), HandlerSlot.of(s));
             types.add(s.type());
-            if (s.missed()) {
-                missed.add(s.type());
-            }
         });
-        backlogBytes = saved.stream()
-                .flatMap(s -> s.backlog().stream())
-                .mapToInt(CommittedChange::sizeBytes)
-                .sum();
     }
 
     /** Runs steps of user code that are ready on the calling thread, until the future is done or no step is ready. */
@@ -273,42 +279,56 @@ final class HandlerRegistry {
         registry.executor().helpUntil(future::isDone);
     }
 
-    private void attach(RegisteredHandler registered) {
-        String type = registered.type();
-        Handler handler = registered.handler();
+    /** Makes the handler that is registered now the one that serves the type. */
+    private void follow(String type) {
         HandlerSlot slot = slot(type);
-        if (slot.missed() || slot.handler().isPresent() || !registry.has(registered) || ahead.contains(registered)) {
+        Optional<RegisteredHandler> wanted = registry.registered(type);
+        if (stopped || slot.registered().equals(wanted)) {
             return;
         }
+        slot.registered().ifPresent(closed -> {
+            rollBackUndecided(closed);
+            slot.detach(capture(type, closed.handler()));
+        });
+        wanted.filter(registered -> !ahead.contains(registered)).ifPresent(registered -> attach(slot, registered));
+    }
+
+    private void attach(HandlerSlot slot, RegisteredHandler registered) {
+        String type = registered.type();
+        Handler handler = registered.handler();
         SavedHandlerState kept = slot.kept(type);
         if (handler instanceof InlineHandler
                 && !kept.state().map(CompletableFuture::isDone).orElse(true)) {
-            kept.state().orElseThrow().whenComplete((s, e) -> context.execute(() -> attach(registered)));
+            kept.state().orElseThrow().whenComplete((s, e) -> registrationChanged(type));
             return;
         }
-        slot.attach(handler);
-        backlogBytes -=
-                kept.backlog().stream().mapToInt(CommittedChange::sizeBytes).sum();
+        slot.attach(registered);
         // A handler that has served before has to forget its state, even if the group has none for it.
         boolean again = registered.used().getAndSet(true);
         Optional<CompletableFuture<byte[]>> state = kept.state()
                 .or(() -> again ? Optional.of(CompletableFuture.completedFuture(new byte[0])) : kept.state());
-        if (handler instanceof InlineHandler inline) {
+        // One step, because the backlog may be much longer than the limit of steps.
+        Runnable catchUp = () -> {
             guard(type, () -> restore(handler, state));
-            kept.backlog().stream().filter(c -> c.decision().isEmpty()).forEach(c -> run(inline, c.execution()));
-        } else if (handler instanceof ChangeHandler voted) {
-            post(ChangeScope.whole(type), type, () -> restore(handler, state));
-            kept.backlog()
-                    .forEach(c -> c.decision()
-                            .ifPresent(d -> post(ChangeScope.whole(type), type, () -> voted.commit(c.execution(), d))));
+            kept.backlog().stream()
+                    .takeWhile(change -> !isDiscarded())
+                    .forEach(change -> guard(type, () -> deliver(registered, change)));
+        };
+        if (handler instanceof InlineHandler) {
+            catchUp.run();
+        } else {
+            registry.executor()
+                    .postAfter(
+                            registry.rolledBack(type), ChangeScope.whole(type), unlessDiscarded(catchUp), this::work);
         }
     }
 
-    private void detach(RegisteredHandler registered) {
-        HandlerSlot slot = slot(registered.type());
-        if (slot.handler().equals(Optional.of(registered.handler()))) {
-            slot.detach(capture(registered.type(), registered.handler()));
-        }
+    /** The state of a type after the changes that are committed so far. Fails if this member has no handler for it. */
+    CompletableFuture<byte[]> capture(String type) {
+        return slot(type)
+                .handler()
+                .map(handler -> capture(type, handler))
+                .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException("it was closed")));
     }
 
     private CompletableFuture<byte[]> capture(String type, Handler handler) {
@@ -327,8 +347,7 @@ final class HandlerRegistry {
         } else {
             Runnable refuse = () -> state.completeExceptionally(new IllegalStateException(
                     "the handler of '" + type + "' now serves a later incarnation of this member"));
-            registry.executor()
-                    .post(ChangeScope.whole(type), () -> (isDiscarded() ? refuse : take).run(), context::work);
+            registry.executor().post(ChangeScope.whole(type), () -> (isDiscarded() ? refuse : take).run(), this::work);
         }
         return state;
     }
@@ -376,12 +395,23 @@ final class HandlerRegistry {
     }
 
     private void post(ChangeScope scope, Runnable step) {
-        Runnable unlessVoid = () -> {
+        registry.executor().post(scope, unlessDiscarded(step), this::work);
+    }
+
+    private Runnable unlessDiscarded(Runnable step) {
+        return () -> {
             if (!isDiscarded()) {
                 step.run();
             }
         };
-        registry.executor().post(scope, unlessVoid, context::work);
+    }
+
+    private void work(Runnable task) {
+        context.work(() -> {
+            task.run();
+            // The workers of a node that has left accept no new tasks, so this one runs the remaining steps.
+            registry.executor().helpUntil(() -> !present().stopped);
+        });
     }
 
     /** A handler that fails where it must not has lost the group's state. The member asks to be ejected and fetches the state again. */
@@ -399,38 +429,22 @@ final class HandlerRegistry {
     private void eject(String why) {
         if (!isDiscarded()) {
             distrust();
-            HandlerRegistry present =
-                    registry.serving().map(ControlStateMachine::handlers).orElse(this);
+            HandlerRegistry present = present();
             present.distrust();
             present.context.eject(present.self, why);
         }
     }
 
-    private void keep(String type, CommittedChange committed) {
-        HandlerSlot slot = slot(type);
-        if (slot.missed() || slot.handler().isPresent()) {
-            // For the other kind of handler than the one here, or too late: no handler could ever use it.
-            counters.missed.increment();
-            return;
-        }
-        slot.keep(committed);
-        backlogBytes += committed.sizeBytes();
-        if (backlogBytes > (ahead.isEmpty() ? Limits.BACKLOG_BYTES : Limits.REPLAY_BYTES) || !slots.containsKey(type)) {
-            backlogBytes -= slot.miss();
-            missed.add(type);
-            counters.missed.increment();
-        }
+    private HandlerRegistry present() {
+        return registry.serving().map(ControlStateMachine::handlers).orElse(this);
     }
 
     private HandlerSlot slot(String type) {
         HandlerSlot slot = slots.get(type);
         if (slot == null) {
             slot = HandlerSlot.empty();
-            // Beyond the limit, the slot is not kept: registering a handler and submitting a change fail.
-            if (slots.size() < Limits.TYPES) {
-                slots.put(type, slot);
-                types.add(type);
-            }
+            slots.put(type, slot);
+            types.add(type);
         }
         return slot;
     }

@@ -7,15 +7,14 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.control.Handler;
 
 /**
- * The handler of one change type at this member, or the backlog for a handler that is registered later. Confined to the
+ * The state of one change type at this member. It is either in a handler, or kept as an earlier state and the changes since then. Confined to the
  * group's thread.
  */
 final class HandlerSlot {
 
-    private Optional<Handler> handler = Optional.empty();
+    private Optional<RegisteredHandler> registered = Optional.empty();
     private Optional<CompletableFuture<byte[]>> state = Optional.empty();
     private List<CommittedChange> backlog = new ArrayList<>();
-    private boolean missed;
 
     /** A slot without a handler, state or backlog. */
     static HandlerSlot empty() {
@@ -27,53 +26,59 @@ final class HandlerSlot {
         HandlerSlot slot = new HandlerSlot();
         slot.state = saved.state();
         slot.backlog = new ArrayList<>(saved.backlog());
-        slot.missed = saved.missed();
         return slot;
     }
 
     Optional<Handler> handler() {
-        return handler;
+        return registered.map(RegisteredHandler::handler);
     }
 
-    /** True if changes were dropped because no handler was registered: the type can't be used at this member any more. */
-    boolean missed() {
-        return missed;
+    Optional<RegisteredHandler> registered() {
+        return registered;
     }
 
     /** True if there is nothing to save. */
     boolean isBare() {
-        return handler.isEmpty() && state.isEmpty() && backlog.isEmpty() && !missed;
+        return registered.isEmpty() && state.isEmpty() && backlog.isEmpty();
     }
 
     /** Attaches a handler. The caller brings it up to date with what {@link #kept} returned before. */
-    void attach(Handler newHandler) {
-        handler = Optional.of(newHandler);
+    void attach(RegisteredHandler handler) {
+        registered = Optional.of(handler);
         state = Optional.empty();
         backlog = new ArrayList<>();
     }
 
     /** Detaches the handler. The future completes with the handler's state. */
     void detach(CompletableFuture<byte[]> saved) {
-        handler = Optional.empty();
+        registered = Optional.empty();
         state = Optional.of(saved);
+        backlog = new ArrayList<>();
     }
 
     /** State and backlog while there is no handler. */
     SavedHandlerState kept(String type) {
-        return new SavedHandlerState(type, state, backlog, missed);
+        return new SavedHandlerState(type, state, backlog);
     }
 
     void keep(CommittedChange committed) {
         backlog.add(committed);
     }
 
-    /** Gives up on this type. Returns the number of bytes that this frees. */
-    int miss() {
-        int freed = backlog.stream().mapToInt(CommittedChange::sizeBytes).sum();
-        missed = true;
-        state = Optional.empty();
-        backlog = new ArrayList<>();
-        handler = Optional.empty();
-        return freed;
+    /**
+     * Replaces the kept state and the oldest changes by a checkpoint, unless this member's state is newer.
+     *
+     * @param laterBytes the size of the changes that the checkpoint does not contain
+     */
+    void checkpoint(byte[] checkpoint, long laterBytes) {
+        int first = backlog.size();
+        long bytes = 0;
+        while (bytes < laterBytes && first > 0) {
+            bytes += backlog.get(--first).sizeBytes();
+        }
+        if (registered.isEmpty() && bytes == laterBytes) {
+            state = Optional.of(CompletableFuture.completedFuture(checkpoint));
+            backlog = new ArrayList<>(backlog.subList(first, backlog.size()));
+        }
     }
 }

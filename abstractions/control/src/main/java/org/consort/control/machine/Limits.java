@@ -17,7 +17,7 @@ final class Limits {
     /** Maximum number of targets of a change, and of members of a view. */
     static final int TARGETS = 1 << 12;
 
-    /** Maximum number of change types that a member tracks. */
+    /** Maximum number of change types. */
     static final int TYPES = 1 << 10;
 
     /** Maximum size of a handler's state. */
@@ -25,9 +25,6 @@ final class Limits {
 
     /** Maximum size of the replicated core of a snapshot. */
     static final int CORE_BYTES = 128 << 20;
-
-    /** Maximum size of the changes that a member keeps for types without a handler. */
-    static final int BACKLOG_BYTES = 4 << 20;
 
     /**
      * Number of waiting steps of user code beyond which a member prepares no more changes. Beyond twice this number it asks
@@ -37,9 +34,6 @@ final class Limits {
 
     /** Maximum number of history records that can be configured. */
     static final int RECORDS = 1 << 18;
-
-    /** The limit of the backlog during a replay. Handlers that are ahead need it only if the group turns out to have another history. */
-    static final int REPLAY_BYTES = 256 << 20;
 
     private Limits() {}
 }

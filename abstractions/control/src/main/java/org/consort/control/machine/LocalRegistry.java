@@ -28,6 +28,9 @@ final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCoun
     private final Map<String, DecisionFunction> decisionFunctions = new ConcurrentHashMap<>();
     private final PendingCallers<CompletableFuture<Outcome<Decision>>> callers = new PendingCallers<>();
 
+    /** For each type, a future of its last rollbacks. All versions of this bundle share the map, but not the executor. */
+    private volatile Map<String, Object> rollbacks = new ConcurrentHashMap<>();
+
     LocalRegistry() {
         super(new ControlCounters());
     }
@@ -43,9 +46,21 @@ final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCoun
         return executor;
     }
 
+    void share(Map<String, Object> shared) {
+        rollbacks = shared;
+    }
+
+    void rollsBack(String type, CompletableFuture<?> done) {
+        rollbacks.put(type, done);
+    }
+
+    /** Completes when the type's earlier handlers have rolled back what they had prepared. */
+    CompletableFuture<?> rolledBack(String type) {
+        return (CompletableFuture<?>) rollbacks.getOrDefault(type, HandlerExecutor.NOW);
+    }
+
     /** See {@link org.consort.control.Control#register(String, Handler)}. */
     Registration register(String type, Handler handler) {
-        serving().ifPresent(machine -> machine.handlers().checkNothingMissed(type));
         Set<String> types = new HashSet<>(handlers.keySet());
         serving().ifPresent(machine -> types.addAll(machine.handlers().types()));
         if (types.add(type) && types.size() > Limits.TYPES) {
@@ -58,10 +73,10 @@ final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCoun
         }
         // Notify after the handler is in the map: a state machine that starts to serve in between finds it there, and
         // attaching it twice does no harm.
-        serving().ifPresent(machine -> machine.handlers().handlerAdded(registered));
+        serving().ifPresent(machine -> machine.handlers().registrationChanged(type));
         return () -> {
             if (handlers.remove(type, registered)) {
-                serving().ifPresent(machine -> machine.handlers().handlerRemoved(registered));
+                serving().ifPresent(machine -> machine.handlers().registrationChanged(type));
             }
         };
     }
@@ -75,7 +90,11 @@ final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCoun
     }
 
     Optional<Handler> handler(String type) {
-        return Optional.ofNullable(handlers.get(type)).map(RegisteredHandler::handler);
+        return registered(type).map(RegisteredHandler::handler);
+    }
+
+    Optional<RegisteredHandler> registered(String type) {
+        return Optional.ofNullable(handlers.get(type));
     }
 
     Collection<RegisteredHandler> handlers() {

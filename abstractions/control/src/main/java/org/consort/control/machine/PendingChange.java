@@ -14,7 +14,6 @@ import org.consort.Receipt;
 import org.consort.control.ChangeExecution;
 import org.consort.control.CommitRule;
 import org.consort.control.Decision;
-import org.consort.control.Handler;
 import org.consort.control.Result;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
@@ -33,7 +32,7 @@ final class PendingChange {
     private Optional<CompletableFuture<Outcome<Decision>>> caller = Optional.empty();
 
     /** The handler that this member asked to prepare the change. */
-    private Optional<Handler> preparer = Optional.empty();
+    private Optional<RegisteredHandler> preparer = Optional.empty();
 
     private boolean judged;
 
@@ -125,11 +124,11 @@ final class PendingChange {
         caller = Optional.of(waiting);
     }
 
-    Optional<Handler> preparer() {
+    Optional<RegisteredHandler> preparer() {
         return preparer;
     }
 
-    void preparer(Handler handler) {
+    void preparer(RegisteredHandler handler) {
         preparer = Optional.of(handler);
     }
 

@@ -10,10 +10,8 @@ import java.util.concurrent.CompletableFuture;
  * @param state the handler's snapshot; steps of the handler that were decided before that index may have to run first. Empty
  *     if there never was a handler.
  * @param backlog changes that were committed since, oldest first
- * @param missed true if more changes were committed than could be kept, which makes the state useless
  */
-record SavedHandlerState(
-        String type, Optional<CompletableFuture<byte[]>> state, List<CommittedChange> backlog, boolean missed) {
+record SavedHandlerState(String type, Optional<CompletableFuture<byte[]>> state, List<CommittedChange> backlog) {
 
     SavedHandlerState {
         backlog = List.copyOf(backlog);

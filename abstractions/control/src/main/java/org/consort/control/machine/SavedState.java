@@ -7,7 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -23,15 +25,15 @@ import org.consort.spi.MalformedException;
 /**
  * The state of the state machine at one index: history, members, pending changes, handler states. Immutable.
  *
- * <p>Serialized as core, number of types, and for each type its description and its state. Each part is preceded by
- * its length.
+ * <p>Serialized as the core, the state and backlog of each type, and the progress of the checkpoints. Each part is preceded by its length.
  */
 record SavedState(
         HashChain.Tip tip,
         List<HashChain.Link> links,
         List<Member> members,
         ByteBuffer pendingChanges,
-        List<SavedHandlerState> types) {
+        List<SavedHandlerState> types,
+        Map<String, CheckpointProgress> checkpoints) {
 
     private static final SnapshotFormat FORMAT = new SnapshotFormat(ControlFactory.NAME, 0x43504331);
     private static final long HANDLER_SECONDS = 30;
@@ -59,6 +61,16 @@ record SavedState(
                 if (type.state().isPresent()) {
                     out.putBytes(await(type.type(), type.state().get()));
                 }
+                for (CommittedChange change : type.backlog()) {
+                    ByteWriter section = new ByteWriter(change.sizeBytes());
+                    change.write(section);
+                    out.putSection(section.buffer());
+                }
+            }
+            out.fields().putInt(checkpoints.size());
+            for (var type : checkpoints.entrySet()) {
+                out.putSection(new ByteWriter().putText(type.getKey()).buffer());
+                type.getValue().write(out);
             }
         });
     }
@@ -81,10 +93,17 @@ record SavedState(
         List<Member> members = core.getList(Limits.TARGETS, ValueCodec::viewMember);
         ByteBuffer pendingChanges = core.getRestView();
         readPending(pendingChanges);
-        for (int left = in.count(Limits.TYPES); left > 0; left--) {
+        // Handlers that are registered before a node has joined may exceed the limit of types.
+        for (int left = in.count(Limits.TYPES * Limits.TARGETS); left > 0; left--) {
             types.add(readType(in));
         }
-        return new SavedState(tip, links, members, pendingChanges, types);
+        Map<String, CheckpointProgress> checkpoints = new TreeMap<>();
+        for (int left = in.count(Limits.TYPES); left > 0; left--) {
+            checkpoints.put(
+                    in.getSection(ByteReader.TEXT_LIMIT).getText(ChangeProposal.NAME_BYTES),
+                    CheckpointProgress.read(in));
+        }
+        return new SavedState(tip, links, members, pendingChanges, types, checkpoints);
     }
 
     /** The pending changes, as new objects on each call. */
@@ -124,21 +143,26 @@ record SavedState(
 
     private static ByteBuffer describe(SavedHandlerState type) {
         ByteWriter out = new ByteWriter(64).putText(type.type());
-        out.putByte((type.state().isPresent() ? 1 : 0) | (type.missed() ? 2 : 0));
-        return out.putList(type.backlog(), (o, committed) -> committed.write(o)).buffer();
+        return out.putFlag(type.state().isPresent())
+                .putInt(type.backlog().size())
+                .buffer();
     }
 
     private static SavedHandlerState readType(ByteStreamReader in) throws IOException {
-        ByteReader description = in.getSection(2 * Limits.REPLAY_BYTES + Limits.ENTRY_BYTES);
+        ByteReader description = in.getSection(ByteReader.TEXT_LIMIT);
         String name = description.getText(ChangeProposal.NAME_BYTES);
-        int flags = description.getByte();
-        List<CommittedChange> backlog = description.getList(Limits.BACKLOG_BYTES, CommittedChange::read);
+        boolean hasState = description.getFlag();
+        int changes = description.getInt(0, Integer.MAX_VALUE);
         description.atEnd();
         Optional<CompletableFuture<byte[]>> state = Optional.empty();
-        if ((flags & 1) != 0) {
+        if (hasState) {
             state = Optional.of(CompletableFuture.completedFuture(in.getBytes(Limits.STATE_BYTES)));
         }
-        return new SavedHandlerState(name, state, backlog, (flags & 2) != 0);
+        List<CommittedChange> backlog = new ArrayList<>();
+        while (backlog.size() < changes) {
+            backlog.add(CommittedChange.read(in.getSection(Limits.STATE_BYTES)));
+        }
+        return new SavedHandlerState(name, state, backlog);
     }
 
     private static byte[] await(String type, CompletableFuture<byte[]> state) throws IOException {

@@ -7,10 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
@@ -25,14 +28,15 @@ import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs everything in random order: members at their own pace, executions, partial and repeated tallies, crashes, joins, late
- * handlers, timers. {@link TestLog} checks after each step that members have the same state at the same log position.
+ * Runs everything in random order: members at their own pace, executions, partial and repeated tallies, crashes, joins, handlers
+ * that come and go, checkpoints, timers. {@link TestLog} checks after each step that members have the same state at the same log position.
  *
  * <p>Replay one failing schedule with {@code -Dconsort.seed=N}; run more with {@code -Dconsort.scale=N}.
  */
 class InterleavingsTest {
 
     private static final int STEPS = 400;
+    private static final Checkpoints.Sizes SMALL = new Checkpoints.Sizes(2000, 4000, 16);
 
     @Test
     void members_agree_whatever_the_order_of_events() {
@@ -40,7 +44,8 @@ class InterleavingsTest {
         LongStream seeds = one != null ? LongStream.of(one) : Seeds.fixedAndFresh("interleavings", 60, 60);
         seeds.forEach(seed -> {
             try {
-                new Schedules(seed).run();
+                new Schedules(seed, false).run();
+                new Schedules(seed, true).run();
             } catch (RuntimeException | AssertionError e) {
                 throw new AssertionError("replay with -Dconsort.seed=" + seed, e);
             }
@@ -50,7 +55,7 @@ class InterleavingsTest {
     /** This schedule ends before any member has applied the changes that only their time limits can decide. */
     @Test
     void changes_expire_if_their_submitters_and_their_rule_are_gone() {
-        new Schedules(985994088).run();
+        new Schedules(985994088, false).run();
     }
 
     /** One schedule, all of it drawn from the seed. */
@@ -60,12 +65,16 @@ class InterleavingsTest {
         private final TestLog log;
         private final Map<CompletableFuture<Outcome<Decision>>, TestMember> calls = new LinkedHashMap<>();
         private final List<TestMember> former = new ArrayList<>();
+        private final Set<Recorder> closed = new HashSet<>();
+        private final Map<CompletableFuture<Outcome<Decision>>, Change> changes = new LinkedHashMap<>();
+        private final boolean closesHandlers;
         private int joined;
         private int submitted;
 
-        private Schedules(long seed) {
+        private Schedules(long seed, boolean closesHandlers) {
+            this.closesHandlers = closesHandlers;
             random = new Random(seed);
-            log = TestLog.of("a", "b", "c", "d");
+            log = TestLog.of(closesHandlers ? SMALL : Checkpoints.Sizes.DEFAULT, "a", "b", "c", "d");
             log.members.values().forEach(Recorder::registerAll);
             log.members.values().forEach(TestMember::step);
             log.get("b")
@@ -76,9 +85,36 @@ class InterleavingsTest {
         private void run() {
             for (int i = 0; i < STEPS; i++) {
                 act(random.nextInt(100));
+                if (closesHandlers) {
+                    closeOrRegister();
+                    // A checkpoint takes several rounds through the log.
+                    for (int more = 0; more < 12; more++) {
+                        advance(any());
+                    }
+                    take(log.submissions);
+                }
+            }
+            for (TestMember member : log.members.values()) {
+                List.copyOf(member.handlers.keySet()).stream()
+                        .filter(type -> closed.contains(member.handler(type)))
+                        .forEach(type -> Recorder.register(member, type));
             }
             finish();
             agree();
+        }
+
+        private void closeOrRegister() {
+            TestMember member = any();
+            String type = List.copyOf(member.handlers.keySet()).get(random.nextInt(4));
+            if (random.nextInt(8) > 0) {
+                return;
+            }
+            if (closed.add(member.handler(type))) {
+                member.handler(type).registration.close();
+            }
+            if (random.nextBoolean()) {
+                Recorder.register(member, type);
+            }
         }
 
         private void act(int dice) {
@@ -113,6 +149,9 @@ class InterleavingsTest {
             Change change =
                     Change.of(types[random.nextInt(4)], argument).at(target()).decidedBy(rule());
             TestMember from = any();
+            if (closed.contains(from.handler(change.type()))) {
+                return;
+            }
             CompletableFuture<Outcome<Decision>> call =
                     Outcome.of(from.control().submit(change));
             if (!from.entered) {
@@ -121,6 +160,7 @@ class InterleavingsTest {
                 return;
             }
             calls.put(call, from);
+            changes.put(call, change);
             if (random.nextInt(30) == 0) {
                 calls.put(Outcome.of(from.control().compareHeads()), from);
             }
@@ -186,6 +226,12 @@ class InterleavingsTest {
             if (log.members.size() > 2) {
                 TestMember victim = any();
                 log.crash(victim.self().name());
+                if (closesHandlers) {
+                    // It leaves, so its handlers have to end what they have prepared.
+                    victim.stop();
+                    former.add(victim);
+                    closed.addAll(victim.handlers.values());
+                }
                 calls.values().removeIf(m -> m == victim);
                 log.answers.values().forEach(a -> a.remove(victim.member.ordinal()));
             }
@@ -213,14 +259,19 @@ class InterleavingsTest {
         }
 
         private void finish() {
-            former.forEach(TestMember::settle);
-            log.settle();
+            settle();
             for (int i = 0; i < 100 && isOpen(); i++) {
                 log.members.values().forEach(TestMember::fireTimers);
-                log.settle();
+                settle();
             }
-            former.forEach(TestMember::settle);
             assertFalse(isOpen(), "a change or a call is still open, although all timers have fired");
+        }
+
+        private void settle() {
+            do {
+                former.forEach(TestMember::settle);
+                log.settle();
+            } while (former.stream().anyMatch(TestMember::isBusy));
         }
 
         /** Changes of members that are gone have to be decided too. Only members that have applied the whole log know them all. */
@@ -234,7 +285,9 @@ class InterleavingsTest {
         private void agree() {
             calls.forEach((call, from) -> {
                 assertTrue(call.isDone(), "a call at " + from.self() + " never ended");
-                if (!from.isOver()) {
+                if (closesHandlers && call.join() instanceof Outcome.NotExecuted<?> refusal) {
+                    assertEquals(Outcome.Reason.BUSY, refusal.reason());
+                } else if (!from.isOver()) {
                     assertInstanceOf(Outcome.Done.class, call.join());
                 }
                 if (call.join() instanceof Outcome.Done<Decision> decided) {
@@ -254,6 +307,18 @@ class InterleavingsTest {
                 assertEquals("0", member.control().statistics().get("control.handler.failures"));
                 sameState(first, member);
             }
+            closed.forEach(Schedules::endedEachChangeOnce);
+            changes.forEach((call, change) -> {
+                if (call.isDone() && !(call.join() instanceof Outcome.Unknown)) {
+                    boolean isCommitted = call.join() instanceof Outcome.Done<Decision> done
+                            && done.value().committed();
+                    String text = Recorder.text(change.argument());
+                    assertEquals(
+                            isCommitted ? 1 : 0,
+                            Collections.frequency(first.handler(change.type()).committed, text),
+                            text);
+                }
+            });
         }
 
         /** A diverged member would show that conflicting changes overlapped, or that a joiner adopted another state. */
@@ -269,12 +334,13 @@ class InterleavingsTest {
             assertEquals(
                     a.handler(Recorder.CELLS).committed.stream().sorted().toList(),
                     b.handler(Recorder.CELLS).committed.stream().sorted().toList());
-            b.handlers
-                    .values()
-                    .forEach(h -> assertEquals(0, h.overlaps, "conflicting changes prepared at the same time"));
-            b.handlers
-                    .values()
-                    .forEach(h -> assertTrue(h.prepared.isEmpty(), "prepared and neither committed nor rolled back"));
+            b.handlers.values().forEach(Schedules::endedEachChangeOnce);
+        }
+
+        private static void endedEachChangeOnce(Recorder handler) {
+            assertEquals(0, handler.overlaps, "conflicting changes prepared at the same time");
+            assertEquals(0, handler.unpaired, "rolled back twice, or too late");
+            assertEquals(Map.of(), handler.prepared, "prepared and neither committed nor rolled back");
         }
 
         private TestMember any() {

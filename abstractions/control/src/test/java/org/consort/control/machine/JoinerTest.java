@@ -91,19 +91,6 @@ class JoinerTest {
     }
 
     @Test
-    void a_type_without_a_handler_for_too_long_says_so() {
-        TestMember joiner = log.join("c", log.get("a"));
-        for (int i = 0; i < 6; i++) {
-            submit(Change.of(Recorder.LINES, "x".repeat(1 << 20)));
-        }
-        log.settle();
-
-        String why = assertThrows(IllegalStateException.class, () -> Recorder.register(joiner, Recorder.LINES))
-                .toString();
-        assertTrue(why.contains("missed") && why.contains("register before joining"), why);
-    }
-
-    @Test
     void a_snapshot_does_not_change_while_the_log_moves_on() throws IOException {
         both("one");
         var snapshot = log.get("a").machine.snapshot();

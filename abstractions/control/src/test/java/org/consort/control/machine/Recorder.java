@@ -27,6 +27,10 @@ final class Recorder implements ChangeHandler {
     final List<String> committed = new ArrayList<>();
     final List<String> rolledBack = new ArrayList<>();
     final Map<Long, String> prepared = new HashMap<>();
+    /** Rollbacks without a prepared change, and prepared changes that a restore has found. */
+    int unpaired;
+
+    Registration registration = () -> {};
     int overlaps;
     int prepares;
     int commits;
@@ -48,7 +52,8 @@ final class Recorder implements ChangeHandler {
     static Registration register(TestMember member, String type) {
         Recorder recorder = new Recorder(type, member.self().name());
         member.handlers.put(type, recorder);
-        return member.control().register(type, type.equals(LINES) ? recorder.inline() : recorder);
+        recorder.registration = member.control().register(type, type.equals(LINES) ? recorder.inline() : recorder);
+        return recorder.registration;
     }
 
     @Override
@@ -77,7 +82,7 @@ final class Recorder implements ChangeHandler {
 
     @Override
     public void rollback(ChangeExecution execution, Decision decision) {
-        prepared.remove(execution.receipt().index());
+        unpaired += prepared.remove(execution.receipt().index()) == null ? 1 : 0;
         rolledBack.add(text(execution.argument()));
     }
 
@@ -101,7 +106,7 @@ final class Recorder implements ChangeHandler {
 
     @Override
     public void restore(ByteBuffer state) {
-        prepared.clear();
+        unpaired += prepared.size();
         committed.clear();
         committed.addAll(state.hasRemaining() ? List.of(text(state).split("\n")) : List.of());
     }

@@ -109,6 +109,7 @@ class RejoinTest {
         handler.committed.add("garbage of the former incarnation");
 
         running.run();
+        c.settle();
         log.settle();
 
         assertEquals(log.get("a").handler(Recorder.LEDGER).committed, handler.committed);
@@ -125,7 +126,7 @@ class RejoinTest {
         log.settle();
         byte[] snapshot = c.save();
         int position = c.position;
-        // More than the backlog of a type without a handler.
+        // Enough for a checkpoint.
         for (int i = 0; i < 5; i++) {
             decideAt(c, Change.of("inline", "x".repeat(1_000_000)));
         }

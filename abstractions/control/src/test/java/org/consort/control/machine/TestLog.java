@@ -38,8 +38,15 @@ final class TestLog {
     /** For tests with so many open changes that comparing after every step takes too long. */
     boolean unchecked;
 
+    Checkpoints.Sizes sizes = Checkpoints.Sizes.DEFAULT;
+
     static TestLog of(String... names) {
+        return of(Checkpoints.Sizes.DEFAULT, names);
+    }
+
+    static TestLog of(Checkpoints.Sizes sizes, String... names) {
         TestLog log = new TestLog();
+        log.sizes = sizes;
         List<Member> first = new ArrayList<>();
         for (String name : names) {
             Map<String, String> properties = Map.of("role", name.compareTo("c") < 0 ? "worker" : "spare");

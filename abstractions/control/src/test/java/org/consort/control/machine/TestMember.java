@@ -22,6 +22,7 @@ final class TestMember extends ModelNode<ControlStateMachine> {
     final Map<String, Recorder> handlers;
     private final Node node;
     int position;
+    int messageLimitBytes = Integer.MAX_VALUE;
 
     /** Whether a view with this member in it was applied here. */
     boolean entered;
@@ -44,7 +45,7 @@ final class TestMember extends ModelNode<ControlStateMachine> {
         Node(TestLog log, Member member) {
             this.member = member;
             this.group = new StubGroup(this::self, () -> log.view, this::api);
-            this.model = new ControlModel(group, 64);
+            this.model = new ControlModel(group, 64, log.sizes);
         }
 
         /** Makes this the node's member, and returns the group. */
@@ -102,6 +103,9 @@ final class TestMember extends ModelNode<ControlStateMachine> {
 
     @Override
     public CompletableFuture<Outcome<ByteBuffer>> submit(ByteBuffer payload, Delivery level) {
+        if (payload.remaining() > messageLimitBytes) {
+            return CompletableFuture.completedFuture(new Outcome.NotExecuted<>(Outcome.Reason.TOO_LARGE, "planted"));
+        }
         return entered || isOver()
                 ? super.submit(payload, level)
                 : CompletableFuture.completedFuture(

@@ -1,0 +1,135 @@
+package org.consort.control.machine;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.consort.MemberId;
+import org.consort.models.ByteStreamReader;
+import org.consort.models.ByteStreamWriter;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+
+/**
+ * How much one type has changed since its last checkpoint, and how much of the next checkpoint is in the log. The same at all members. Confined to
+ * the group's thread.
+ */
+final class CheckpointProgress {
+
+    private long sinceCheckpointBytes;
+    private long sinceAttemptBytes;
+    private int stateBytes;
+    private String failure = "";
+
+    /** The index of the entry before which the last attempt captured the state. */
+    private long attempt;
+
+    private Optional<MemberId> writer = Optional.empty();
+    private final List<byte[]> chunks = new ArrayList<>();
+    private int receivedBytes;
+
+    void committed(int bytes) {
+        sinceCheckpointBytes += bytes;
+        sinceAttemptBytes += bytes;
+    }
+
+    long sinceCheckpointBytes() {
+        return sinceCheckpointBytes;
+    }
+
+    /** A large state is written less often, so that checkpoints cost about as much as the changes. */
+    boolean isDue(int intervalBytes) {
+        return sinceAttemptBytes >= Math.max(intervalBytes, stateBytes);
+    }
+
+    boolean isFull(int backlogBytes) {
+        return sinceCheckpointBytes >= backlogBytes + 2L * stateBytes;
+    }
+
+    /** Why the last attempt failed; empty if it succeeded. */
+    String failure() {
+        return failure;
+    }
+
+    long attempt() {
+        return attempt;
+    }
+
+    /** Empty between attempts. */
+    Optional<MemberId> writer() {
+        return writer;
+    }
+
+    int receivedBytes() {
+        return receivedBytes;
+    }
+
+    void begin(long index, MemberId member) {
+        attempt = index;
+        writer = Optional.of(member);
+        sinceAttemptBytes = 0;
+    }
+
+    void add(byte[] chunk) {
+        chunks.add(chunk);
+        receivedBytes += chunk.length;
+    }
+
+    /** Ends the attempt, and returns the handler's state. */
+    byte[] complete() {
+        ByteBuffer state = ByteBuffer.allocate(receivedBytes);
+        chunks.forEach(state::put);
+        stateBytes = receivedBytes;
+        sinceCheckpointBytes = sinceAttemptBytes;
+        end("");
+        return state.array();
+    }
+
+    /** Ends the attempt, and discards its chunks. */
+    void end(String why) {
+        failure = why;
+        writer = Optional.empty();
+        chunks.clear();
+        receivedBytes = 0;
+    }
+
+    CheckpointProgress copy() {
+        CheckpointProgress copy = of(ByteReader.of(header()));
+        chunks.forEach(copy::add);
+        return copy;
+    }
+
+    void write(ByteStreamWriter out) throws IOException {
+        out.putSection(header());
+        out.fields().putInt(receivedBytes);
+        for (byte[] chunk : chunks) {
+            out.putRaw(chunk, 0, chunk.length);
+        }
+    }
+
+    static CheckpointProgress read(ByteStreamReader in) throws IOException {
+        CheckpointProgress progress = of(in.getSection(ByteReader.TEXT_LIMIT));
+        progress.add(in.getBytes(progress.writer.isPresent() ? Limits.STATE_BYTES : 0));
+        return progress;
+    }
+
+    private ByteBuffer header() {
+        ByteWriter out = new ByteWriter(64).putLong(sinceCheckpointBytes).putLong(sinceAttemptBytes);
+        out.putInt(stateBytes).putText(failure).putLong(attempt).putFlag(writer.isPresent());
+        writer.ifPresent(out::putId);
+        return out.buffer();
+    }
+
+    private static CheckpointProgress of(ByteReader header) {
+        CheckpointProgress progress = new CheckpointProgress();
+        progress.sinceCheckpointBytes = header.getCounter();
+        progress.sinceAttemptBytes = header.getLong(0, progress.sinceCheckpointBytes);
+        progress.stateBytes = header.getInt(0, Limits.STATE_BYTES);
+        progress.failure = header.getText();
+        progress.attempt = header.getCounter();
+        progress.writer = header.getFlag() ? Optional.of(header.getId()) : Optional.empty();
+        header.atEnd();
+        return progress;
+    }
+}

@@ -1,0 +1,255 @@
+package org.consort.control.machine;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.consort.Delivery;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.Outcome;
+import org.consort.View;
+import org.consort.models.Responses;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.StateMachineContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds the changes that a member without a handler has to keep, by writing the handlers' states to the log (ADR 23).
+ *
+ * <p>When a checkpoint is due, the submitter of the type's next change becomes its writer, because a submitter has a handler. It captures the state
+ * before that change, and submits it chunk by chunk. If it fails or leaves, a later submitter tries again. Runs on the group's thread.
+ */
+final class Checkpoints {
+
+    /** The token of this class's timer. No change has the index 0. */
+    static final long ALARM = 0;
+
+    static final long CAPTURE_SECONDS = 10;
+
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final int REASON_CHARS = 200;
+
+    /**
+     * Sizes that must be the same at all members.
+     *
+     * @param intervalBytes the changes between two checkpoints; divided among the types
+     * @param backlogBytes the changes of a type since its checkpoint at which more are refused
+     */
+    record Sizes(int intervalBytes, int backlogBytes, int chunkBytes) {
+        static final Sizes DEFAULT = new Sizes(4 << 20, 32 << 20, 1 << 20);
+    }
+
+    private final StateMachineContext context;
+    private final HandlerRegistry handlers;
+    private final Sizes sizes;
+    private final MemberId self;
+    private final Map<String, CheckpointProgress> types = new TreeMap<>();
+
+    /** The checkpoints that this member is writing, by type. Not replicated. */
+    private final Map<String, Upload> uploads = new TreeMap<>();
+
+    private boolean hasAlarm;
+
+    Checkpoints(StateMachineContext context, HandlerRegistry handlers, Sizes sizes) {
+        this.context = context;
+        this.handlers = handlers;
+        this.sizes = sizes;
+        this.self = context.group().self();
+    }
+
+    /** Begins a checkpoint before a change if one is due. Returns the response if the change has to be refused. */
+    Optional<ByteBuffer> admit(String type, Entry entry, List<Member> members) {
+        if (types.size() >= Limits.TYPES && !types.containsKey(type)) {
+            return Optional.of(Responses.notExecuted(Outcome.Reason.REFUSED, HandlerRegistry.whyNoRoom(type)));
+        }
+        CheckpointProgress progress = progress(type);
+        boolean isFull = progress.isFull(sizes.backlogBytes());
+        if (progress.writer().isEmpty()
+                && (isFull || progress.isDue(sizes.intervalBytes() / types.size()))
+                && members.stream().anyMatch(member -> member.id().equals(entry.sender()))) {
+            progress.begin(entry.index(), entry.sender());
+            if (entry.sender().equals(self)) {
+                new Upload(type, progress).start();
+            }
+        }
+        if (!isFull) {
+            return Optional.empty();
+        }
+        return Optional.of(Responses.notExecuted(
+                Outcome.Reason.BUSY,
+                "change type '" + type + "' waits for a checkpoint of its handler's state: try again later"
+                        + (progress.failure().isEmpty() ? "" : ". The last attempt failed at " + progress.failure())));
+    }
+
+    void committed(CommittedChange change) {
+        progress(change.execution().type()).committed(change.sizeBytes());
+    }
+
+    /** Applies an entry with a chunk, or with the reason why its writer gives up. */
+    void apply(Entry entry, ByteReader in) {
+        String type = in.getText(ChangeProposal.NAME_BYTES);
+        long attempt = in.getLong();
+        CheckpointProgress progress = types.get(type);
+        if (progress == null || progress.attempt() != attempt || !isWriter(entry.sender(), progress)) {
+            return;
+        }
+        if (in.getFlag()) {
+            addChunk(type, progress, in);
+        } else {
+            fail(type, entry.sender(), in.getText(4 * REASON_CHARS));
+        }
+    }
+
+    private void addChunk(String type, CheckpointProgress progress, ByteReader in) {
+        int offset = progress.receivedBytes();
+        in.check(in.getInt() == offset, "a chunk is out of order");
+        int totalBytes = in.getInt(offset, Limits.STATE_BYTES);
+        in.check(in.hasRemaining() || totalBytes == 0, "a chunk is empty");
+        progress.add(in.getRest(totalBytes - offset));
+        if (progress.receivedBytes() == totalBytes) {
+            uploads.remove(type);
+            byte[] state = progress.complete();
+            handlers.checkpoint(type, state, progress.sinceCheckpointBytes());
+        } else {
+            Optional.ofNullable(uploads.get(type)).ifPresent(Upload::send);
+        }
+    }
+
+    void viewChanged(View view) {
+        types.forEach((type, progress) -> progress.writer()
+                .filter(writer -> !view.contains(writer))
+                .ifPresent(writer -> fail(type, writer, "it left the group")));
+    }
+
+    private void fail(String type, MemberId writer, String why) {
+        uploads.remove(type);
+        progress(type).end("member " + writer.name() + ": " + why);
+    }
+
+    void alarm() {
+        hasAlarm = false;
+        List.copyOf(uploads.values()).forEach(Upload::check);
+        setAlarm();
+    }
+
+    private void setAlarm() {
+        if (!hasAlarm && !uploads.isEmpty()) {
+            hasAlarm = true;
+            context.callAfter(RETRY_NANOS, ALARM);
+        }
+    }
+
+    Map<String, CheckpointProgress> save() {
+        Map<String, CheckpointProgress> saved = new TreeMap<>(types);
+        saved.replaceAll((type, progress) -> progress.copy());
+        return saved;
+    }
+
+    void adopt(Map<String, CheckpointProgress> saved) {
+        uploads.clear();
+        types.clear();
+        types.putAll(saved);
+        types.forEach((type, progress) -> {
+            if (isWriter(self, progress)) {
+                new Upload(type, progress).giveUp("the model's bundle was updated");
+            }
+        });
+    }
+
+    private CheckpointProgress progress(String type) {
+        return types.computeIfAbsent(type, absent -> new CheckpointProgress());
+    }
+
+    private static boolean isWriter(MemberId member, CheckpointProgress progress) {
+        return progress.writer().equals(Optional.of(member));
+    }
+
+    /** One attempt of this member. It has one chunk in flight at a time. */
+    private final class Upload {
+        private final String type;
+        private final CheckpointProgress progress;
+        private final long startNanos = context.nanoTime();
+        private byte @Nullable [] state;
+        private int chunkBytes = sizes.chunkBytes();
+        private boolean isRefused;
+
+        Upload(String type, CheckpointProgress progress) {
+            this.type = type;
+            this.progress = progress;
+        }
+
+        void start() {
+            uploads.put(type, this);
+            setAlarm();
+            // If an earlier step of the handler has failed, its ejection comes first. The host then refuses the chunks.
+            var unused = handlers.capture(type)
+                    .whenComplete((bytes, failure) -> unlessEnded(() -> {
+                        if (failure != null) {
+                            giveUp("the handler can't return its state: " + failure);
+                        } else if (bytes.length > Limits.STATE_BYTES) {
+                            giveUp("the state has " + bytes.length + " bytes; the limit is " + Limits.STATE_BYTES);
+                        } else {
+                            state = bytes;
+                            send();
+                        }
+                    }));
+        }
+
+        void send() {
+            byte[] bytes = state;
+            if (bytes == null) {
+                return;
+            }
+            isRefused = false;
+            int offset = progress.receivedBytes();
+            int length = Math.min(chunkBytes, bytes.length - offset);
+            ByteWriter out = entry(true).putInt(offset).putInt(bytes.length);
+            out.putRaw(ByteBuffer.wrap(bytes, offset, length));
+            var unused = context.submit(out.buffer(), Delivery.ATOMIC).thenAccept(outcome -> {
+                if (outcome instanceof Outcome.NotExecuted<?> refusal) {
+                    unlessEnded(() -> refused(refusal.reason(), length));
+                }
+            });
+        }
+
+        private void refused(Outcome.Reason reason, int length) {
+            isRefused = true;
+            if (reason == Outcome.Reason.TOO_LARGE) {
+                // This node's message.limit.bytes may be as low as 1 KiB.
+                chunkBytes = (length + 1) / 2;
+            }
+        }
+
+        void check() {
+            if (isRefused) {
+                send();
+            } else if (state == null && context.nanoTime() - startNanos >= TimeUnit.SECONDS.toNanos(CAPTURE_SECONDS)) {
+                giveUp("the handler has been busy for " + CAPTURE_SECONDS + " seconds");
+            }
+        }
+
+        void giveUp(String why) {
+            uploads.remove(type);
+            String reason = why.substring(0, Math.min(why.length(), REASON_CHARS));
+            context.submitUntilOrdered(entry(false).putText(reason).buffer());
+        }
+
+        private ByteWriter entry(boolean isChunk) {
+            ByteWriter out = new ByteWriter().putByte(ControlStateMachine.CHECKPOINT);
+            return out.putText(type).putLong(progress.attempt()).putFlag(isChunk);
+        }
+
+        private void unlessEnded(Runnable task) {
+            context.execute(() -> {
+                if (uploads.get(type) == this) {
+                    task.run();
+                }
+            });
+        }
+    }
+}

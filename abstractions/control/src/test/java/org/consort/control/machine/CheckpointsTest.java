@@ -1,0 +1,132 @@
+package org.consort.control.machine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.consort.Outcome;
+import org.consort.control.Change;
+import org.consort.control.Decision;
+import org.consort.control.Target;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Members a and b have handlers. Member c has none, but must always be able to provide the state. */
+class CheckpointsTest {
+
+    private final TestLog log =
+            TestLog.of(new Checkpoints.Sizes(1000, 8000, 64), "a", "b").withHandlers();
+    private final TestMember a = log.get("a");
+    private final TestMember c = log.join("c", a);
+    private final List<String> committed = new ArrayList<>();
+
+    @ParameterizedTest
+    @ValueSource(strings = {Recorder.LOOSE, Recorder.LINES})
+    void the_state_outlives_all_handlers_in_bounded_memory(String type) {
+        commit(a, type, 100);
+
+        assertTrue(c.save().length < a.save().length + 1000, "the backlog was not trimmed");
+        assertSurvives(type);
+    }
+
+    @Test
+    void changes_are_refused_with_the_reason_until_a_checkpoint_succeeds() {
+        a.handler(Recorder.LINES).snapshotFails = true;
+        commit(a, Recorder.LINES, 31);
+
+        Outcome.NotExecuted<?> refusal = assertInstanceOf(Outcome.NotExecuted.class, submit(a, Recorder.LINES));
+        assertEquals(Outcome.Reason.BUSY, refusal.reason());
+        assertTrue(refusal.detail().matches(".*member a.*planted"), refusal.detail());
+
+        a.handler(Recorder.LINES).snapshotFails = false;
+        assertInstanceOf(Outcome.NotExecuted.class, submit(a, Recorder.LINES));
+        commit(a, Recorder.LINES, 1);
+        assertSurvives(Recorder.LINES);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dies", "is updated", "hangs"})
+    void another_member_takes_over_from_a_writer_that(String fault) {
+        commit(a, Recorder.LOOSE, 2);
+        var unused = a.control().submit(Change.of(Recorder.LOOSE, "fail@b").at(Target.members("b")));
+        log.orderAll();
+        a.step();
+        switch (fault) {
+            case "dies" -> log.crash("a");
+            case "is updated" -> {
+                a.restore(a.save());
+                a.tasks().clear();
+            }
+            default -> {
+                a.work().clear();
+                a.advanceClocks(Duration.ofSeconds(Checkpoints.CAPTURE_SECONDS));
+                a.fireTimers();
+            }
+        }
+        log.settle();
+        assertEquals("0", c.statistics().get("control.checkpoints"));
+
+        commit(log.get("b"), Recorder.LOOSE, 40);
+        assertSurvives(Recorder.LOOSE);
+    }
+
+    @Test
+    void chunks_shrink_to_the_limit_for_messages() {
+        a.messageLimitBytes = 50;
+        for (int i = 0; i < 60; i++) {
+            commit(a, Recorder.LINES, 1);
+            a.fireTimers();
+        }
+
+        assertSurvives(Recorder.LINES);
+    }
+
+    @Test
+    void a_late_handler_of_the_other_kind_gets_more_changes_than_may_be_queued() {
+        TestLog large = TestLog.of("a").withHandlers();
+        large.unchecked = true;
+        TestMember late = large.join("b", large.get("a"));
+        for (int i = 0; i < 3 * Limits.STEPS; i++) {
+            var unused = large.get("a").control().submit(Change.of(Recorder.LINES, "x"));
+            large.settle();
+        }
+
+        Recorder voted = new Recorder(Recorder.LINES, "b");
+        late.control().register(Recorder.LINES, voted);
+        large.settle();
+
+        assertEquals(3 * Limits.STEPS, voted.commits);
+        assertEquals(List.of(), late.ejected());
+    }
+
+    private void assertSurvives(String type) {
+        log.crash("a");
+        log.crash("b");
+        TestMember joiner = log.join("d", c);
+        log.settle();
+        Recorder.register(joiner, type);
+        Recorder.register(c, type);
+        log.settle();
+        assertEquals(committed, joiner.handler(type).committed);
+        assertEquals(committed, c.handler(type).committed);
+    }
+
+    private void commit(TestMember at, String type, int count) {
+        for (int i = 0; i < count; i++) {
+            assertTrue(submit(at, type).orThrow().committed());
+            committed.add("no." + committed.size());
+        }
+    }
+
+    private Outcome<Decision> submit(TestMember at, String type) {
+        Change change = Change.of(type, "no." + committed.size()).at(Target.members("b"));
+        var outcome = Outcome.of(at.control().submit(change));
+        log.settle();
+        assertTrue(outcome.isDone());
+        return outcome.join();
+    }
+}
