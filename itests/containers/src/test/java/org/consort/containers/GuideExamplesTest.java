@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.consort.processes.Await;
 import org.consort.processes.NodeProcess;
 import org.junit.jupiter.api.Tag;
@@ -24,6 +25,14 @@ class GuideExamplesTest {
 
     GuideExamplesTest(@TempDir Path folder) {
         output = folder.resolve("output");
+    }
+
+    @Test
+    void every_version_is_installed_once_and_in_order() throws Exception {
+        String result = runAndKill("control", "runs 10.0");
+
+        assertEquals(
+                IntStream.rangeClosed(1, 20).mapToObj(major -> major + ".0").toList(), List.of(result.split(" ")));
     }
 
     @Test
