@@ -305,6 +305,7 @@ class InterleavingsTest {
                         History.Comparison.Same.class,
                         mine.compare(first.control().history()));
                 assertEquals("0", member.control().statistics().get("control.handler.failures"));
+                assertEquals("0", member.statistics().get("control.malformed"));
                 sameState(first, member);
             }
             closed.forEach(Schedules::endedEachChangeOnce);

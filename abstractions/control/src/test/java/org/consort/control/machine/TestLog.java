@@ -147,8 +147,8 @@ final class TestLog {
         if (unchecked) {
             return;
         }
-        String state = HexFormat.of()
-                .formatHex(HashChain.sha256(member.machine.save(List.of()).core()));
+        byte[] replicated = member.save(member.machine.save(List.of())::writeTo);
+        String state = HexFormat.of().formatHex(HashChain.sha256(ByteBuffer.wrap(replicated)));
         String expected = stateAt.computeIfAbsent(member.position, p -> state);
         assertEquals(expected, state, "state of " + member.member + " after event " + member.position);
     }
