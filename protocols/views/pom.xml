@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-views</artifactId>
   <name>Consort :: Views</name>
-  <description>Reusable view-change protocol</description>
+  <description>Base class and view changes for custom protocols</description>
 
   <dependencies>
     <dependency>

@@ -1,7 +1,7 @@
 package com.example.sequencer;
 
 /**
- * What the sequencer knows of another member: the last item that it has sent there, the last one that the member has
+ * What the sequencer knows of another member: the last block that it has sent there, the last one that the member has
  * acknowledged, and the last one that the member knows to be stable.
  */
 final class Follower {
@@ -40,7 +40,7 @@ final class Follower {
     }
 
     /** Sends everything again that was not acknowledged. */
-    void again() {
+    void resend() {
         sent = acknowledged;
         told = 0;
     }

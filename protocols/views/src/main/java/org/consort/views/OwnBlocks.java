@@ -1,4 +1,4 @@
-package com.example.sequencer;
+package org.consort.views;
 
 import java.util.ArrayDeque;
 import java.util.List;
@@ -38,12 +38,12 @@ final class OwnBlocks {
     }
 
     /** Sends the blocks that were not sent yet, until one is refused. */
-    void send(Predicate<Item> sender) {
+    void send(Predicate<BlockCopy> sender) {
         long number = delivered;
         for (Block block : blocks) {
             number++;
             if (number > sent) {
-                if (!sender.test(Item.of(block, number))) {
+                if (!sender.test(BlockCopy.of(block, number))) {
                     return;
                 }
                 sent = number;
@@ -52,7 +52,7 @@ final class OwnBlocks {
     }
 
     /** Sends all blocks again. */
-    void again() {
+    void resend() {
         sent = delivered;
     }
 
