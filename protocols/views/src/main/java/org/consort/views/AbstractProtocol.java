@@ -191,6 +191,10 @@ public abstract class AbstractProtocol implements Protocol {
 
     @Override
     public final void burstEnd(long nowNanos) {
+        if (views.isFrozen()) {
+            // This may complete the view change.
+            views.burstEnd(nowNanos);
+        }
         if (!views.isFrozen()) {
             sendPending();
             scheduleResend(nowNanos);

@@ -181,8 +181,11 @@ public final class ViewAgreement {
         reconsider(false, nowNanos);
     }
 
-    /** A burst of calls is over. */
+    /** A burst of calls is over. Call this while {@linkplain #isFrozen frozen}, too: a view change may be waiting for it. */
     public void burstEnd(long nowNanos) {
+        if (notice.isPresent() || context.isOut()) {
+            return;
+        }
         accept(nowNanos);
         if (joinsAndLeaves.isLeaving(self)) {
             reconsider(false, nowNanos);
