@@ -559,7 +559,7 @@ paths:
   /v1/groups/{group}/inventory/{list}:
     parameters:
       - $ref: "#/components/parameters/group"
-      - { name: list, in: path, required: true, schema: { enum: [elections, locks, maps, queues, voters, standby] } }
+      - { name: list, in: path, required: true, schema: { enum: [elections, locks, maps, queues, services, features, regions, agreements, voters, standby] } }
     get:
       operationId: getInventory
       summary: Read a page of one of the console's lists
@@ -592,14 +592,25 @@ paths:
                         table: { type: string, description: "Locks: the table of the key or range" }
                         holders: { type: array, items: { type: string }, description: "Locks: the member of each granted request" }
                         waiters: { type: array, items: { type: string }, description: "Locks: the member of each waiting request, the oldest first" }
-                        size: { type: integer, description: "Maps: the entries. Queues: the items that are not acknowledged" }
-                        bytes: { type: integer, description: "Maps: the size that counts towards the quota" }
+                        size: { type: integer, description: "Maps: the entries. Queues: the items that are not acknowledged. Agreements: the entries of a MaxMap" }
+                        bytes: { type: integer, description: "Maps: the size that counts towards the quota. Regions: the size" }
                         role: { type: string, description: "Voters: as in getVoters" }
-                        state: { type: string, description: "Voters: as in getVoters. Standby: starting, active, stopping or down" }
+                        state: { type: string, description: "Voters: as in getVoters. Standby: starting, active, stopping or down. Agreements: empty, converging or settled" }
                         disk: { type: string, description: "Voters: as in getVoters" }
                         holder: { type: string, description: "Standby: the candidate that runs the service; empty if it is down" }
                         ready: { type: array, items: { type: string }, description: "Standby: the candidates that can take over" }
-                        failed: { type: array, items: { type: string }, description: "Standby: the candidates that have failed" }
+                        failed: { type: array, items: { type: string }, description: "Standby: the candidates that have failed. Features: the selected members that can't run the group's features" }
+                        replication: { type: string, description: "Services: the replication algorithm" }
+                        replicas: { type: array, items: { type: string }, description: "Services: the members that are ready, longest-serving first" }
+                        inactive: { type: array, items: { type: string }, description: "Services: the members that are fetching the state, or have no object" }
+                        calls: { type: integer, description: "Services: the calls that this member has seen" }
+                        detail: { type: string, description: "Services and agreements: what is wrong at this member, or empty" }
+                        version: { type: string, description: "Features: the version in the ID" }
+                        bundles: { type: integer, description: "Features: the number of bundles" }
+                        members: { type: array, items: { type: string }, description: "Features: the members that run it" }
+                        allocatedBytes: { type: integer, description: "Regions: the memory in use at this member" }
+                        kind: { type: string, description: "Agreements: MaxMap, Midpoint, Average, or the name of a custom function" }
+                        value: { type: number, description: "Agreements on a number: the current value, if there is one" }
         default: { $ref: "#/components/responses/Problem" }
   /v1/groups/{group}/locks:
     parameters:

@@ -98,6 +98,14 @@ final class CannedNode implements AutoCloseable {
                 exchange -> answer(exchange, 200, exchange.getRequestURI().getQuery() == null ? open : finished));
     }
 
+    /** Gives a list of the inventory these items. */
+    void showList(String list, String... items) throws IOException {
+        String path = "v1/groups/main/inventory/" + list;
+        String page = "{\"total\": " + items.length + ", \"items\": " + List.of(items) + "}";
+        openApi.check(new Curl("GET", address() + path, ""), 200, page);
+        server.createContext("/" + path, exchange -> answer(exchange, 200, page));
+    }
+
     /** How the node answers changes of the stack. */
     void refuse(int status, String why) {
         refusalStatus = status;

@@ -59,6 +59,10 @@ class CommandsTest {
         0 inventory elections -> LEADER CANDIDATES
         0 inventory maps -> SIZE BYTES
         0 inventory queues -> NAME SIZE
+        0 inventory services -> REPLICATION REPLICAS
+        0 inventory features -> VERSION BUNDLES
+        0 inventory regions -> BYTES ALLOCATED
+        0 inventory agreements -> KIND STATE
         0 inventory standby -> HOLDER READY
         0 inventory voters -> a voter leader
         0 lock renew % --lease 1m -> acked

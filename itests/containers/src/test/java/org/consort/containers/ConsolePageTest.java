@@ -103,6 +103,48 @@ class ConsolePageTest {
     }
 
     @Test
+    void services_and_features_show_their_members_and_their_problems_as_text() throws Exception {
+        node.showList("services", """
+                {"name": "com.example.tickets.Tickets", "replication": "hot-standby", "replicas": ["a", "b"], "inactive": ["c"], "calls": 4711, "detail": ""}
+                """, """
+                {"name": "%s", "replication": "active", "replicas": [], "inactive": [], "calls": 0, "detail": "load() threw <img src=x onerror=alert(1)>"}
+                """.formatted("W".repeat(64)));
+        node.showList("features", """
+                {"name": "checks", "version": "1.0.0-SNAPSHOT", "bundles": 2, "members": ["a", "b"], "failed": ["orders-7d9f8b6c5-xmb0q"]}
+                """);
+        open(CannedNode.pulse("ring", THREE));
+
+        assertList("Services", "Tickets hot-standby a and b c 4,711", "threw <img src=x onerror=alert(1)>");
+        assertList("Features", "checks 1.0.0-SNAPSHOT a and b orders-7d9f8b6c5-xmb0q 2");
+    }
+
+    @Test
+    void regions_show_their_sizes_and_agreements_any_kind_of_value() throws Exception {
+        node.showList("regions", """
+                {"name": "grid", "bytes": 64000000000, "allocatedBytes": 0}
+                """);
+        node.showList("agreements", """
+                {"name": "clock", "kind": "<b>median</b>", "state": "empty", "detail": ""}
+                """, """
+                {"name": "load", "kind": "Average", "state": "converging", "value": 0.30000000000000004, "detail": ""}
+                """, """
+                {"name": "positions", "kind": "MaxMap", "state": "settled", "size": 1200, "detail": ""}
+                """);
+        open(CannedNode.pulse("ring", THREE));
+
+        assertList("Regions", "grid 64 GB 0 B");
+        assertList("Agreements", "<b>median</b> empty –", "converging 0.3\n", "settled 1,200 entries");
+    }
+
+    private static void assertList(String title, String... texts) throws Exception {
+        browser.click("#inventory button", title);
+        for (String text : texts) {
+            browser.await("#inventory tbody", text);
+        }
+        assertLegible(browser, title);
+    }
+
+    @Test
     void a_warning_of_a_group_that_continues_is_shown() throws Exception {
         ObjectNode pulse = CannedNode.pulse("ring", THREE);
         pulse.withObject("/group").put("why", "another group with this name is running, with x");

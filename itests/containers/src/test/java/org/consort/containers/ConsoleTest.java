@@ -71,6 +71,7 @@ class ConsoleTest extends ContainerFixture {
         try (Node application = Node.start(NodeSettings.named("shop").with("tcp", "port", "0"))) {
             takeLocks(application.join(
                     GroupSettings.named(TestHome.GROUP).seeds(homes.get(0).address())));
+            homes.get(0).run("shell", "memory create grid 64000B").expect(0);
             browseLocks(browser);
             browser.assertClean();
         }
@@ -79,6 +80,8 @@ class ConsoleTest extends ContainerFixture {
         browser.await("#inventory", "This node can't know the leaders and holders while its group is blocked.");
         browser.click("#inventory button", "Maps");
         browser.await("#inventory tbody", "prices 0");
+        browser.click("#inventory button", "Regions");
+        browser.await("#inventory tbody", "grid 64 KB 0 B");
     }
 
     private static void takeLocks(Group group) throws Exception {

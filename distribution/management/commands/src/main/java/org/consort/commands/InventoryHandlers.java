@@ -16,6 +16,13 @@ final class InventoryHandlers {
                         .example("invoice --limit 20"),
                 command("maps", "List maps with their sizes", "size bytes"),
                 command("queues", "List the queues that have items", "size"),
+                command(
+                        "services",
+                        "List replicated services with their replicas",
+                        "replication replicas inactive calls detail"),
+                command("features", "List features with the members that run them", "version bundles members failed"),
+                command("regions", "List memory regions with their sizes", "bytes allocated=allocatedBytes"),
+                command("agreements", "List agreements with their values", "kind state value size detail"),
                 command("voters", "List voters and learners by name", "role state"),
                 command("standby", "List standby services with their holders", "state holder ready failed"));
     }
@@ -47,12 +54,16 @@ final class InventoryHandlers {
                                 request.limit()))));
     }
 
-    /** All clients may see the voters and the standby services. The other lists are data. */
+    /** All clients may see the voters, the standby services and the features. The other lists are data. */
     private static Inventory inventory(ApiRequest request, String list) {
-        if (list.equals("voters") || list.equals("standby")) {
+        if (List.of("voters", "standby", "features").contains(list)) {
             return new Inventory(request.group(), "objects.standby"::equals);
         }
         request.requireRole(Role.WRITE);
+        // A group may have these without having a database.
+        if (List.of("services", "regions", "agreements").contains(list)) {
+            return new Inventory(request.group(), table -> false);
+        }
         return new ClientDatabase(request).inventory();
     }
 }

@@ -229,7 +229,13 @@ class AccessMatrixTest {
         for (String list : Inventory.LISTS) {
             ApiResponse response =
                     send(Client.READ, Rule.of("READ GET ~/inventory/" + list), "", new LockHandle(1, Receipt.NONE));
-            assertEquals(list.matches("voters|standby") ? 200 : Problem.FORBIDDEN, response.status(), list);
+            int expected = switch (list) {
+                case "voters", "standby" -> 200;
+                // The client is admitted, but this group lacks the model.
+                case "features" -> 400;
+                default -> Problem.FORBIDDEN;
+            };
+            assertEquals(expected, response.status(), list);
         }
     }
 

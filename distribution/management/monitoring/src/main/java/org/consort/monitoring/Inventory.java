@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consort.Group;
+import org.consort.Member;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.VoterId;
@@ -30,6 +31,15 @@ import org.consort.database.LockInfo;
 import org.consort.database.LockRequest;
 import org.consort.database.Row;
 import org.consort.database.TableInfo;
+import org.consort.equilibrium.AgreementInfo;
+import org.consort.equilibrium.CustomKind;
+import org.consort.equilibrium.Equilibrium;
+import org.consort.feature.FeatureDefinition;
+import org.consort.feature.Features;
+import org.consort.feature.MemberStatus;
+import org.consort.memory.Memory;
+import org.consort.service.ServiceInfo;
+import org.consort.service.Services;
 import org.consort.spi.Blocking;
 
 /**
@@ -40,7 +50,17 @@ import org.consort.spi.Blocking;
 public final class Inventory {
 
     /** The names of the lists. */
-    public static final List<String> LISTS = List.of("elections", "locks", "maps", "queues", "voters", "standby");
+    public static final List<String> LISTS = List.of(
+            "elections",
+            "locks",
+            "maps",
+            "queues",
+            "services",
+            "features",
+            "regions",
+            "agreements",
+            "voters",
+            "standby");
 
     private static final String LEADERS = "objects.leaders";
     private static final String QUEUES = "objects.queues";
@@ -85,7 +105,7 @@ public final class Inventory {
     /**
      * Returns the {@code items} of a page, and the {@code total} number of matches. May block for the group's {@code read.timeout.ms}.
      *
-     * @throws IllegalArgumentException if there is no such list, or it needs a database and the group has none
+     * @throws IllegalArgumentException if there is no such list, or the group lacks the model that it needs
      * @throws NotExecutedException if this node can't know the list at present
      */
     public Map<String, Object> read(String list, Page page) {
@@ -117,6 +137,10 @@ public final class Inventory {
             case "locks" -> locks();
             case "maps" -> maps();
             case "queues" -> queues();
+            case "services" -> services();
+            case "features" -> features();
+            case "regions" -> regions();
+            case "agreements" -> agreements();
             case "voters" ->
                 voters(group.status()).stream().map(node -> new Item(String.valueOf(node.get("name")), () -> node));
             case "standby" -> standbyServices();
@@ -207,6 +231,80 @@ public final class Inventory {
         }
     }
 
+    private Stream<Item> services() {
+        return model(Services.class, "services").list().values().stream()
+                .map(service -> new Item(
+                        service.name(),
+                        () -> Map.of(
+                                "replication", service.algorithm(),
+                                "replicas", replicas(service, true),
+                                "inactive", replicas(service, false),
+                                "calls", service.calls(),
+                                "detail", service.detail())));
+    }
+
+    private static List<String> replicas(ServiceInfo service, boolean isReady) {
+        return service.replicas().stream()
+                .filter(replica -> (replica.role() == ServiceInfo.Role.READY) == isReady)
+                .map(replica -> replica.member().name())
+                .toList();
+    }
+
+    /** Omits the documents, because their configurations may contain passwords. */
+    private Stream<Item> features() {
+        Features features = model(Features.class, "features");
+        return features.installed().features().stream()
+                .map(feature -> new Item(
+                        feature.name(),
+                        () -> Map.of(
+                                "version", feature.version(),
+                                "bundles", feature.bundles().size(),
+                                "members", selected(feature, features.members(), true),
+                                "failed", selected(feature, features.members(), false))));
+    }
+
+    private List<String> selected(FeatureDefinition feature, List<MemberStatus> reports, boolean isRunning) {
+        return group.status().view().stream()
+                .flatMap(view -> view.members().stream())
+                .filter(feature::selects)
+                .filter(member -> reports.stream()
+                        .anyMatch(report -> report.member().equals(member.id())
+                                && report.problem().isEmpty() == isRunning))
+                .map(Member::name)
+                .toList();
+    }
+
+    private Stream<Item> regions() {
+        return model(Memory.class, "memory").regions().values().stream()
+                .map(region -> new Item(
+                        region.name(),
+                        () -> Map.of("bytes", region.sizeBytes(), "allocatedBytes", region.allocatedBytes())));
+    }
+
+    private Stream<Item> agreements() {
+        return model(Equilibrium.class, "equilibrium").agreements().values().stream()
+                .map(agreement -> new Item(agreement.name(), () -> agreement(agreement)));
+    }
+
+    /** A map can be large, so only its size is listed. */
+    private static Map<String, Object> agreement(AgreementInfo info) {
+        Map<String, Object> facts = new HashMap<>(Map.of("state", "empty", "detail", info.detail()));
+        facts.put(
+                "kind",
+                info.kind() instanceof CustomKind custom
+                        ? custom.function()
+                        : info.kind().getClass().getSimpleName());
+        info.status().ifPresent(status -> {
+            facts.put("state", status.isSettled() ? "settled" : "converging");
+            if (status.value() instanceof Map<?, ?> map) {
+                facts.put("size", map.size());
+            } else {
+                facts.put("value", status.value());
+            }
+        });
+        return facts;
+    }
+
     private Stream<Item> standbyServices() {
         try (DatabaseSnapshot snapshot = linearizable(Database::linearizableSnapshot)) {
             List<Item> services = new ArrayList<>();
@@ -262,13 +360,24 @@ public final class Inventory {
         return Blocking.join(Outcome.of(read.apply(database()))).orThrow();
     }
 
-    /** Outside the group, the tables would seem to be empty. */
     private Database database() {
+        return model(Database.class, "database");
+    }
+
+    /** Outside the group, a model would seem to be empty. */
+    private <T> T model(Class<T> type, String name) {
         Group.State state = group.state();
         if (state == Group.State.JOINING || state == Group.State.LEFT) {
             throw new NotExecutedException(Outcome.Reason.NOT_A_MEMBER, "this node is not in the group: ask a member");
         }
-        return group.get(Database.class);
+        try {
+            return group.get(type);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "this list needs the model '" + name + "', which group " + group.name()
+                            + " does not have. To add it, see docs/guide/extending.md",
+                    e);
+        }
     }
 
     /** The voters, followed by the other members. In memory, every member votes. */

@@ -3,6 +3,8 @@ package org.consort.monitoring;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -11,13 +13,20 @@ import org.consort.Group;
 import org.consort.NotExecutedException;
 import org.consort.database.Database;
 import org.consort.database.Key;
+import org.consort.equilibrium.Average;
+import org.consort.equilibrium.Equilibrium;
+import org.consort.equilibrium.MaxMap;
+import org.consort.equilibrium.Midpoint;
 import org.consort.junit.ConsortExtension;
+import org.consort.memory.Memory;
 import org.consort.objects.DistributedLock;
 import org.consort.objects.DistributedMap;
 import org.consort.objects.DistributedReadWriteLock;
 import org.consort.objects.LeaderElection;
 import org.consort.objects.WorkQueue;
 import org.consort.processes.Await;
+import org.consort.service.Replicated;
+import org.consort.service.Services;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -97,15 +106,68 @@ class InventoryTest {
     }
 
     @Test
-    void a_blocked_node_lists_the_readable_maps_but_names_no_leader() {
+    void a_replica_without_an_object_is_inactive() throws Exception {
+        Services b = consort.group("b").get(Services.class);
+        Services c = consort.group("c").get(Services.class);
+        b.replicate(Runnable.class, "ping", new Stateless()).active();
+        b.ready("ping").join();
+        var registration = c.replicate(Runnable.class, "ping", new Stateless()).active();
+        c.ready("ping").join();
+        b.proxy(Runnable.class, "ping").run();
+        await("services", "[{name=ping, calls=1, detail=, inactive=[], replicas=[b, c], replication=active}]");
+
+        registration.close();
+        await("services", "[{name=ping, calls=1, detail=, inactive=[c], replicas=[b], replication=active}]");
+    }
+
+    private static final class Stateless implements Runnable, Replicated {
+        @Override
+        public void run() {}
+
+        @Override
+        public void save(OutputStream out) {}
+
+        @Override
+        public void load(InputStream in) {}
+    }
+
+    @Test
+    void an_agreement_shows_its_number_or_the_size_of_its_map() throws Exception {
+        Equilibrium equilibrium = consort.group("a").get(Equilibrium.class);
+        equilibrium.open("clock", new Midpoint(0.1)).join();
+        equilibrium.open("load", new Average(0.1)).join();
+        equilibrium.open("read", new MaxMap()).join();
+        equilibrium.propose("load", new Average(0.1), 0.5);
+        equilibrium.propose("read", new MaxMap(), Map.of("x", 7L, "y", 9L));
+
+        await(
+                "agreements",
+                "[{name=clock, detail=, kind=Midpoint, state=empty},"
+                        + " {name=load, detail=, kind=Average, state=settled, value=0.5},"
+                        + " {name=read, detail=, kind=MaxMap, size=2, state=settled}]");
+    }
+
+    @Test
+    void a_list_names_the_model_that_the_group_lacks() {
+        assertEquals(
+                "this list needs the model 'features', which group "
+                        + consort.group("a").name() + " does not have. To add it, see docs/guide/extending.md",
+                assertThrows(IllegalArgumentException.class, () -> items("features"))
+                        .getMessage());
+    }
+
+    @Test
+    void a_blocked_node_lists_the_readable_maps_and_the_regions_but_names_no_leader() {
         for (String name : List.of("prices", "secret")) {
             DistributedMap.of(consort.group("a"), name, String.class, String.class)
                     .put("tea", "2");
         }
+        consort.group("a").get(Memory.class).create("grid", 4096).join();
         consort.cut("a");
         consort.awaitState("a", Group.State.BLOCKED);
 
         assertEquals("[{name=prices, bytes=68, size=1}]", items("maps"));
+        assertEquals("[{name=grid, allocatedBytes=0, bytes=4096}]", items("regions"));
         assertThrows(NotExecutedException.class, () -> items("elections"));
     }
 }

@@ -8,24 +8,44 @@ const PAGE_ROWS = 10;
 const REFRESH_MILLIS = 2000;
 const TYPING_MILLIS = 150;
 const TIMEOUT_MILLIS = 10_000;
-const NUMBERS = { size: count, bytes };
+const SIGNIFICANT_DIGITS = 7;
+const NUMBERS = { size: count, bytes, allocatedBytes: bytes, calls: count, bundles: count, value: agreedValue };
 const LISTS = {
   elections: { title: "Elections", columns: { leader: "Leader", candidates: "Next in line" }, empty: "No member takes part in an election." },
   locks: { title: "Locks", columns: { holders: "Held by", waiters: "Waiting" }, empty: "No lock is held." },
   maps: { title: "Maps", columns: { size: "Entries", bytes: "Size" }, empty: "There are no maps." },
   queues: { title: "Queues", columns: { size: "Items" }, empty: "No queue has items." },
+  services: { title: "Services", columns: { replication: "Replication", replicas: "Replicas", inactive: "Inactive", calls: "Calls" }, empty: "There are no replicated services." },
+  features: { title: "Features", columns: { version: "Version", members: "Runs on", failed: "Failed", bundles: "Bundles" }, empty: "No feature is installed." },
+  regions: { title: "Regions", columns: { bytes: "Size", allocatedBytes: "Allocated here" }, empty: "There are no regions of shared memory." },
+  agreements: { title: "Agreements", columns: { kind: "Kind", state: "State", value: "Value" }, empty: "No agreement is open." },
   voters: { title: "Voters", columns: { role: "Role", state: "State" }, empty: "No voters are known yet." },
   standby: { title: "Standby", columns: { state: "State", holder: "Runs on", ready: "Ready", failed: "Failed" }, empty: "There are no standby services." },
 };
 
-const cell = (field, value) =>
-  field in NUMBERS
-    ? h("td", { class: "number" }, NUMBERS[field](value))
-    : h("td", { class: field === "state" ? value : field }, list([value].flat()) || "–");
+// The node sends a number, the size of a map, or neither if nothing was proposed.
+function agreedValue(value, { size }) {
+  if (size !== undefined) {
+    return `${count(size)} ${size === 1 ? "entry" : "entries"}`;
+  }
+  return value === undefined ? "–" : String(Number.isInteger(value) ? value : Number(value.toPrecision(SIGNIFICANT_DIGITS)));
+}
+
+function cell(item, field) {
+  if (field in NUMBERS) {
+    return h("td", { class: "number" }, NUMBERS[field](item[field], item));
+  }
+  const text = list([item[field]].flat());
+  const styles = { state: text, leader: "leader", failed: "failed" };
+  return text ? h("td", { class: styles[field] }, text) : h("td", {}, "–");
+}
 
 // A name may contain characters that reverse the direction of the text. They must not affect its neighbours.
-const row = (item, fields) =>
-  h("tr", {}, h("th", { scope: "row" }, h("bdi", {}, item.name), item.table && item.table !== "objects.locks" ? h("small", {}, `in ${item.table}`) : ""), fields.map((field) => cell(field, item[field])));
+function rows(item, fields) {
+  const name = h("th", { scope: "row" }, h("bdi", {}, item.name), item.table && item.table !== "objects.locks" ? h("small", {}, `in ${item.table}`) : "");
+  const row = h("tr", {}, name, fields.map((field) => cell(item, field)));
+  return item.detail ? [row, h("tr", {}, h("td", { class: "detail", colspan: fields.length + 1 }, item.detail))] : [row];
+}
 
 export class Inventory {
   #list;
@@ -93,7 +113,7 @@ export class Inventory {
   #draw({ items = [], total = 0 }, message) {
     const { columns, empty } = LISTS[this.#list];
     const head = Object.entries({ name: "Name", ...columns }).map(([field, title]) => h("th", { scope: "col", class: field in NUMBERS ? "number" : undefined }, title));
-    const table = h("table", { hidden: total === 0 }, h("thead", {}, h("tr", {}, head)), h("tbody", {}, items.map((item) => row(item, Object.keys(columns)))));
+    const table = h("table", { hidden: total === 0, class: head.length > 3 ? "wide" : undefined }, h("thead", {}, h("tr", {}, head)), h("tbody", {}, items.flatMap((item) => rows(item, Object.keys(columns)))));
     // Otherwise, a selected name would be lost with each refresh.
     if (!table.isEqualNode(this.table)) {
       this.table.replaceWith(table);
