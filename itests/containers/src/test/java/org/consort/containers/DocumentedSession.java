@@ -29,7 +29,7 @@ record DocumentedSession(Path folder, Path programs) {
 
     /** These are repeated until the output is that of the page; repeating them changes nothing. */
     private static final Pattern REPEATED =
-            Pattern.compile(".*\\b(job list|job history|group \\w+|stack list|ticket:next)\\b.*");
+            Pattern.compile(".*\\b(job list|job history|group \\w+|stack list|inventory|ticket:next)\\b.*");
 
     private static final int COMMAND_SECONDS = 200;
 

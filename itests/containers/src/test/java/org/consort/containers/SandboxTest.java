@@ -53,6 +53,14 @@ class SandboxTest {
 
         at("a", "doctor").expect(0).prints("b at 127.0.0.1:").prints("no problems found");
 
+        at("b", "stack", "set", "quorum", "--transport", "aeron").expect(0).prints("changed");
+        at("a", "stop").expect(0);
+        sandbox("--wait", "120").expect(0).prints("a group of 2 formed");
+        at("a", "stack", "show").expect(0).prints("aeron");
+        at("a", "db", "get", "stock", "a key").expect(0).prints("a=b");
+
+        at("a", "stack", "set", "quorum", "--transport", "tcp").expect(0).prints("changed");
+
         long pid = Long.parseLong(
                 Files.readString(folder.resolve("s/b/run/consort.pid")).trim());
         sandbox("stop").expect(0).prints("stopped");

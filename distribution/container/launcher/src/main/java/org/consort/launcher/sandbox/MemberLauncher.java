@@ -65,12 +65,12 @@ final class MemberLauncher {
                 member.choosePorts(ports, members.indexOf(member));
             }
         }
-        List<String> addresses = new ArrayList<>();
+        List<String> seeds = new ArrayList<>();
         for (SandboxMember member : members) {
-            addresses.add(member.address());
+            seeds.add(member.seed());
         }
         for (SandboxMember member : missing) {
-            member.setSeeds(addresses);
+            member.setSeeds(seeds);
         }
     }
 

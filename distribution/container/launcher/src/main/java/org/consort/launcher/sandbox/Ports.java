@@ -1,6 +1,7 @@
 package org.consort.launcher.sandbox;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -16,6 +17,7 @@ final class Ports implements AutoCloseable {
 
     static final int FIRST = 7801;
     static final int FIRST_HTTP = 7881;
+    static final int FIRST_SPARE = 7901;
 
     private final List<ServerSocket> held = new ArrayList<>();
 
@@ -27,6 +29,8 @@ final class Ports implements AutoCloseable {
             socket.setReuseAddress(true);
             try {
                 socket.bind(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), port));
+                // Aeron needs the port for UDP too.
+                new DatagramSocket(socket.getLocalSocketAddress()).close();
                 held.add(socket);
                 return String.valueOf(socket.getLocalPort());
             } catch (IOException e) {

@@ -95,7 +95,7 @@ public final class Sandbox {
     /** Creates the homes that do not exist yet. */
     private List<SandboxMember> createMembers(Optional<EtcdPorts> etcd) throws IOException {
         String transport = line.value("--transport").orElse("tcp");
-        if (!List.of("tcp", "aeron").contains(transport)) {
+        if (!SandboxMember.TRANSPORTS.contains(transport)) {
             throw new IllegalArgumentException("--transport must be tcp or aeron, not '" + transport + "'");
         }
         int there = members().size();
@@ -115,6 +115,8 @@ public final class Sandbox {
             member.create(base, transport, secret);
             if (isNew && etcd.isPresent()) {
                 etcd.get().configure(member, all);
+            } else if (isNew) {
+                member.addSpareTransport();
             }
         }
         return all;

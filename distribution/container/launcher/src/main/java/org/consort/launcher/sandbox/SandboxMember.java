@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +31,10 @@ record SandboxMember(String name, Path home) {
     /** Their compilers share its cores, too, so they have to begin early. */
     private static final String FAST_WARMUP = "-XX:CompileThresholdScaling=1";
 
+    /** With the default, three members would not fit into the 64 MiB of shared memory that Docker gives a container. */
+    private static final String SPARE_TERM_BYTES = String.valueOf(256 << 10);
+
+    static final List<String> TRANSPORTS = List.of("tcp", "aeron");
     static final String GROUP = "main";
     static final String GROUP_FILE = "org.consort.group-" + GROUP;
     private static final String HTTP_FILE = "org.consort.http";
@@ -55,21 +60,46 @@ record SandboxMember(String name, Path home) {
         if (!transport.equals("tcp")) {
             Files.deleteIfExists(home.resolve("etc/org.consort.transport.tcp-main.cfg"));
             etc().set(GROUP_FILE, Map.of("transport", transport));
-            etc().set("org.consort.transport." + transport + "-main", Map.of("bind", "127.0.0.1"));
+            etc().set(fileOf(transport), Map.of("bind", "127.0.0.1"));
         }
     }
 
-    /** The PID of the transport configuration, which has the member's port. */
-    private String transportFile() throws IOException {
-        return etc().startingWith("org.consort.transport.").stream()
-                .findFirst()
-                .orElseThrow(() -> new IOException("no transport is configured in " + home.resolve("etc")
-                        + ": delete the folder to have it recreated"));
+    /** Configures the transport that the group does not start on, so that it can be moved there. */
+    void addSpareTransport() throws IOException {
+        if (transports().contains("tcp")) {
+            etc().set(fileOf("aeron"), Map.of("bind", "127.0.0.1", "term.bytes", SPARE_TERM_BYTES));
+        } else {
+            etc().set(fileOf("tcp"), Map.of("bind", "127.0.0.1"));
+        }
+    }
+
+    private static String fileOf(String transport) {
+        return "org.consort.transport." + transport + "-main";
+    }
+
+    /** The transports that have a file, beginning with the one in the group's file. */
+    private List<String> transports() throws IOException {
+        List<String> files = etc().startingWith("org.consort.transport.");
+        String configured = etc().read(GROUP_FILE).getOrDefault("transport", "tcp");
+        List<String> transports = TRANSPORTS.stream()
+                .filter(transport -> files.contains(fileOf(transport)))
+                .sorted(Comparator.comparing(transport -> !transport.equals(configured)))
+                .toList();
+        if (transports.isEmpty()) {
+            throw new IOException(home.resolve("etc") + " has no " + fileOf("tcp")
+                    + ".cfg: start this node with 'consort start', or delete the folder to have it recreated");
+        }
+        return transports;
     }
 
     /** Assigns ports: its previous ones if they are free, else the ones for its number, else any. */
     void choosePorts(Ports ports, int number) throws IOException {
-        etc().set(transportFile(), Map.of("port", ports.reserve(port(transportFile()), Ports.FIRST + number)));
+        List<String> transports = transports();
+        for (String transport : transports) {
+            int first = transport.equals(transports.get(0)) ? Ports.FIRST : Ports.FIRST_SPARE;
+            String file = fileOf(transport);
+            etc().set(file, Map.of("port", ports.reserve(port(file), first + number)));
+        }
         etc().set(HTTP_FILE, Map.of("port", ports.reserve(port(HTTP_FILE), Ports.FIRST_HTTP + number)));
     }
 
@@ -83,8 +113,13 @@ record SandboxMember(String name, Path home) {
         etc().set(GROUP_FILE, Map.of("seeds", String.join(", ", addresses)));
     }
 
+    /** Names its transport, so that it stays valid when someone selects the other one in the group's file. */
+    String seed() throws IOException {
+        return transports().get(0) + "@" + address();
+    }
+
     String address() throws IOException {
-        return "127.0.0.1:" + etc().read(transportFile()).get("port");
+        return "127.0.0.1:" + etc().read(fileOf(transports().get(0))).get("port");
     }
 
     ApiClient api() throws IOException {
