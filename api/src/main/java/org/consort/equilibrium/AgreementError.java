@@ -6,7 +6,9 @@ public enum AgreementError implements org.consort.ErrorCode {
     NO_SUCH_AGREEMENT,
     /** The agreement has another kind or another ε. */
     KIND_MISMATCH,
-    /** The members do not all hold the same value, or have not all reported it yet: there is nothing to freeze. */
+    /** There is nothing to freeze: nothing was proposed, or all members that contributed to an {@link Average} have left. */
+    NO_VALUE,
+    /** A freeze timed out although new proposals were held back: a move function does not converge, or the members' messages are lost. */
     NOT_SETTLED,
     /** The move function of the agreement is not registered at this node. */
     NO_SUCH_FUNCTION,

@@ -19,10 +19,7 @@ import org.consort.RejectedException;
  * Agreement<Double> load = equilibrium.agreement("load", new Average(0.01));
  * load.open().join();                                           // any member may open it
  * load.propose(0.7);                                            // outside the log, as often as you like
- * CompletableFuture<Double> settled = new CompletableFuture<>();
- * load.onSettled(0.01, now -> settled.complete(now.value()));   // called at the same log position at all members
- * settled.join();
- * double agreed = load.freeze().join();                         // final; NOT_SETTLED if a new proposal came first
+ * double agreed = load.freeze().join();                         // final, even while members keep proposing
  * }</pre>
  *
  * <p>A value has three states. The <em>current</em> value is what this member knows now. A value is <em>settled</em> if all members of the
@@ -50,7 +47,7 @@ public interface Equilibrium {
     /**
      * Proposes a value of this member. Only the last proposal of a member counts, except for a {@link MaxMap}, where all do. The call does
      * not block. It adds no entry to the log, except one if the agreement was settled. The proposal remains in effect while this process
-     * runs, even if the node is excluded from the group and rejoins.
+     * runs, even if the node is excluded from the group and rejoins. During a {@link #freeze}, it is held back until the freeze ends.
      *
      * @throws IllegalArgumentException if the value is not finite, or a name in it is empty or longer than 256 characters
      * @throws RejectedException if this member knows no such agreement, if it has another kind, if the value is too large, or if its move
@@ -69,7 +66,8 @@ public interface Equilibrium {
     /**
      * Notifies the listener whenever the agreement settles with a spread of at most ε, and when that is revoked, until the registration is closed. If
      * the agreement is settled now, the first call follows soon. The agreement may be opened later. After this node has rejoined the group, the
-     * listener may be notified of the same position of the log again.
+     * listener may be notified of the same position of the log again. While members keep proposing, the agreement may settle only when
+     * one of them calls {@link #freeze}.
      *
      * @throws IllegalArgumentException if ε is less than that of the kind: members stop moving at that distance, so the listener might never be
      *     called
@@ -77,9 +75,13 @@ public interface Equilibrium {
     <T> Registration onSettled(String name, AgreementKind<T> kind, double epsilon, SettledListener<T> listener);
 
     /**
-     * Makes the settled value final, with an entry of the log. The value includes everything that this member has proposed before. The
-     * result is the value; {@link #frozen} also has the receipt of the entry. Rejected with {@link AgreementError#NOT_SETTLED} while
-     * members are still moving: wait for {@link #onSettled}. The agreement continues, and can be frozen again.
+     * Settles the agreement, and makes its value final in the log. The value includes everything that this member has proposed before. The
+     * result is the value; {@link #frozen} also has its position in the log. Members may keep proposing: their new proposals are held back
+     * until the freeze ends. The agreement continues, and can be frozen again. Concurrent calls may share one result.
+     *
+     * <p>Rejected with {@link AgreementError#NO_VALUE} if no member has a value, and with {@link AgreementError#NOT_SETTLED} if the members of one
+     * view do not converge within 1,000 times {@code equilibrium.gap.ms}, which is 10 s by default. The outcome is unknown if this member has
+     * to rejoin meanwhile; it is safe to call again.
      */
     <T> CompletableFuture<T> freeze(String name, AgreementKind<T> kind);
 

@@ -2,10 +2,14 @@ package org.consort.simulation;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.consort.ConsortException;
 import org.consort.Group;
 import org.consort.MemberId;
+import org.consort.Outcome;
 import org.consort.equilibrium.Agreement;
+import org.consort.equilibrium.AgreementError;
 import org.consort.equilibrium.AgreementStatus;
 import org.consort.equilibrium.Average;
 import org.consort.equilibrium.Equilibrium;
@@ -22,7 +26,9 @@ final class EquilibriumClient {
     private final Group group;
     private final SeededRandom random;
     private final String name;
+    private final Map<String, Long> proposed = new TreeMap<>();
     private int proposals;
+    private int openFreezes;
     private Optional<Agreements> agreements = Optional.empty();
 
     /** The agreements that it takes part in. */
@@ -53,6 +59,9 @@ final class EquilibriumClient {
             Agreements to = agreements.orElseGet(this::begin);
             propose(to);
             observe(to);
+            if (all.freezes) {
+                freezeAny(to);
+            }
         } catch (ConsortException e) {
             // It is not open yet, or the model is being updated: the next call tries again.
             agreements.ifPresent(EquilibriumClient::open);
@@ -95,6 +104,7 @@ final class EquilibriumClient {
                 all.latticeAgreement.proposed(value);
                 to.seen().propose(value);
                 all.included.proposed(name, value);
+                value.forEach((key, mark) -> proposed.merge(key, mark, Math::max));
             }
             case 2 -> {
                 all.approximateAgreement.proposed(number);
@@ -108,6 +118,41 @@ final class EquilibriumClient {
                 // It proposes nothing.
             }
         }
+    }
+
+    private void freezeAny(Agreements to) {
+        switch (random.below(20)) {
+            case 0 -> {
+                Map<String, Long> before = new TreeMap<>(proposed);
+                freeze(to.seen(), value -> {
+                    all.latticeAgreement.learned(name + " at freeze " + all.frozen, value);
+                    before.entrySet()
+                            .removeIf(own -> own.getValue() <= value.getOrDefault(own.getKey(), Long.MIN_VALUE));
+                    if (!before.isEmpty()) {
+                        all.wrongFreezes.add(name + " froze a value without its proposals " + before);
+                    }
+                });
+            }
+            case 1 -> freeze(to.middle(), value -> all.approximateAgreement.held(name, value));
+            case 2 -> freeze(to.mean(), value -> {});
+            default -> {
+                // It freezes nothing.
+            }
+        }
+    }
+
+    private <T> void freeze(Agreement<T> agreement, Consumer<T> check) {
+        openFreezes++;
+        var unused = Outcome.of(agreement.freeze()).thenAccept(outcome -> {
+            openFreezes--;
+            if (outcome instanceof Outcome.Done<T> done) {
+                all.frozen++;
+                all.settledValuesAgree.observed(name, agreement.name(), done.receipt(), done.value());
+                check.accept(done.value());
+            } else if (outcome.isRejected(AgreementError.NOT_SETTLED)) {
+                all.wrongFreezes.add(name + " got " + outcome);
+            }
+        });
     }
 
     private void observe(Agreements to) {
@@ -137,6 +182,9 @@ final class EquilibriumClient {
 
     /** What has not settled in the end. */
     Optional<String> unsettled() {
+        if (openFreezes > 0) {
+            return Optional.of(name + " still waits for " + openFreezes + " freezes");
+        }
         return agreements.flatMap(
                 to -> unsettled(to.seen()).or(() -> unsettled(to.middle())).or(() -> unsettled(to.mean())));
     }

@@ -50,6 +50,20 @@ class EquilibriumTest {
                 done[0] + " values learned, heard of " + done[1] + " settled");
     }
 
+    @Test
+    void freezes_complete_and_lose_no_proposal() {
+        int[] frozen = new int[1];
+        Seeds.fixed(20).forEach(seed -> {
+            EquilibriumWorkload equilibrium = new EquilibriumWorkload(seed, EquilibriumFlaw.NONE);
+            equilibrium.freezes = true;
+            equilibrium.hasUniqueNames = true;
+            pass(equilibrium, seed);
+            frozen[0] += equilibrium.frozen;
+        });
+        System.out.println("equilibrium: " + frozen[0] + " freezes");
+        assertTrue(frozen[0] > Seeds.scaled(400), frozen[0] + " freezes");
+    }
+
     /**
      * In the first, a member proposes while it catches up, and the view changes before it is in it. In the second, a
      * member proposes long after all faults.

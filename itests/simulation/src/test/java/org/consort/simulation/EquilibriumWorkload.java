@@ -1,5 +1,6 @@
 package org.consort.simulation;
 
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ final class EquilibriumWorkload extends WrappedFactory {
     final ApproximateAgreement approximateAgreement = new ApproximateAgreement(EquilibriumClient.EPSILON);
     final ExactMean mean = new ExactMean();
     final SettledValuesAgree settledValuesAgree = new SettledValuesAgree();
+    final List<String> wrongFreezes = new ArrayList<>();
     private final Map<Group, EquilibriumClient> clients = new IdentityHashMap<>();
     private final EquilibriumFlaw flaw;
     private final SeededRandom random;
@@ -42,6 +44,12 @@ final class EquilibriumWorkload extends WrappedFactory {
 
     /** Whether each proposal to the map has its own name, so that a later one can't hide its loss. */
     boolean hasUniqueNames;
+
+    /** Whether the clients also freeze the agreements. */
+    boolean freezes;
+
+    /** How many freezes have succeeded. */
+    int frozen;
 
     EquilibriumWorkload(long seed, EquilibriumFlaw flaw) {
         super(new EquilibriumFactory());
@@ -63,7 +71,8 @@ final class EquilibriumWorkload extends WrappedFactory {
         Optional<String> wrong = latticeAgreement
                 .violation()
                 .map(v -> "LatticeAgreement: " + v)
-                .or(() -> settledValuesAgree.violation().map(v -> "SettledValuesAgree: " + v));
+                .or(() -> settledValuesAgree.violation().map(v -> "SettledValuesAgree: " + v))
+                .or(() -> wrongFreezes.stream().findFirst().map(v -> "Freeze: " + v));
         // A group that may not continue never settles.
         return wrong.isPresent() || !left.stream().allMatch(EquilibriumClient::isActive) ? wrong : finalViolation(left);
     }

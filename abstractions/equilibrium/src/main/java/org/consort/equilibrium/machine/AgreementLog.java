@@ -1,12 +1,12 @@
 package org.consort.equilibrium.machine;
 
-import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.View;
 import org.consort.equilibrium.AgreementError;
@@ -18,7 +18,7 @@ import org.consort.spi.MalformedException;
 
 /**
  * The replicated state of one agreement: the value that each member has reported, the settled value, and the frozen value. The agreement is settled
- * while the last reports of all members of the view have the same digest.
+ * while the last reports of all members of the view have the same digest. A freeze is in progress from its entry until the agreement is settled.
  *
  * <p>Called on the group's thread. The settled and the frozen value may be read from any thread.
  */
@@ -32,6 +32,7 @@ final class AgreementLog {
     private volatile Optional<SettledValue> last = Optional.empty();
     private volatile Optional<SettledValue> frozen = Optional.empty();
     private volatile boolean settled;
+    private long freezeIndex;
 
     /** @param id index of the log entry that opened the agreement */
     AgreementLog(long id, String name, AgreementKind<?> kind) {
@@ -109,10 +110,7 @@ final class AgreementLog {
     /** Decides whether the agreement is settled, after the log entry with this receipt. */
     void decide(View view, Receipt receipt) {
         Optional<ValueDigest> digest = shown.map(HeldValue::digest);
-        boolean all = digest.isPresent()
-                && view.members().stream()
-                        .map(Member::id)
-                        .allMatch(member -> digest.get().equals(reports.get(member)));
+        boolean all = digest.isPresent() && isReportedByAll(view, digest.get());
         boolean isNew = all && !(settled && isLast(digest.get()));
         if (isNew) {
             last = Optional.of(new SettledValue(receipt, shown.orElseThrow()));
@@ -124,32 +122,56 @@ final class AgreementLog {
         return last.isPresent() && last.get().held().digest().equals(digest);
     }
 
-    /**
-     * Freezes the settled value.
-     *
-     * @throws DeclinedException if the agreement is not settled
-     */
-    SettledValue freeze(View view, Receipt receipt) {
-        SettledValue now = settled().orElseThrow(() -> unsettled(view));
-        SettledValue committed = new SettledValue(receipt, now.held());
-        frozen = Optional.of(committed);
-        return committed;
+    private boolean isReportedByAll(View view, ValueDigest digest) {
+        return view.members().stream().map(Member::id).allMatch(member -> digest.equals(reports.get(member)));
     }
 
-    /** The exception that says why there is nothing to freeze. */
-    DeclinedException unsettled(View view) {
-        return new DeclinedException(
+    /** Whether a freeze is in progress. Members hold their new proposals back meanwhile. */
+    boolean isFreezing() {
+        return freezeIndex != 0;
+    }
+
+    /** The index of the entry that started the freeze in progress; 0 if there is none. */
+    long freezeIndex() {
+        return freezeIndex;
+    }
+
+    /** Starts a freeze, unless one is in progress. */
+    void startFreeze(long index) {
+        if (!isFreezing()) {
+            freezeIndex = index;
+        }
+    }
+
+    /** Ends the freeze in progress if the reports decide it, and returns its outcome. */
+    Optional<Outcome<HeldValue>> decideFreeze(View view, Receipt receipt) {
+        if (isFreezing() && settled) {
+            HeldValue held = last.orElseThrow().held();
+            frozen = Optional.of(new SettledValue(receipt, held));
+            endFreeze();
+            return Optional.of(new Outcome.Done<>(receipt, held));
+        }
+        if (isFreezing() && isReportedByAll(view, ValueDigest.NONE)) {
+            endFreeze();
+            return Optional.of(new Outcome.Rejected<>(
+                    AgreementError.NO_VALUE,
+                    "no member has a value for '" + name + "': propose one before you freeze it"));
+        }
+        return Optional.empty();
+    }
+
+    /** Ends the freeze in progress without a value, and returns its outcome. */
+    Outcome<HeldValue> abortFreeze() {
+        endFreeze();
+        return new Outcome.Rejected<>(
                 AgreementError.NOT_SETTLED,
-                "'" + name + "' is not settled: " + agreeing() + " of " + view.size()
-                        + " members have reported the same value; freeze it after a listener reports that it is settled");
+                "the members did not converge on '" + name + "', although new proposals were held back:"
+                        + " check the network, and the agreement's detail at each member for a failing move function");
     }
 
-    private long agreeing() {
-        Collection<ValueDigest> all = reports.values();
-        return all.stream()
-                .mapToLong(digest -> all.stream().filter(digest::equals).count())
-                .max()
-                .orElse(0);
+    private void endFreeze() {
+        freezeIndex = 0;
+        reports.values().removeIf(ValueDigest.NONE::equals);
     }
 
     /** The member's last report; empty if there is none, or it was retracted. */
@@ -164,6 +186,7 @@ final class AgreementLog {
         Optional<SettledValue> latest = last;
         Optional<SettledValue> committed = frozen;
         boolean now = settled;
+        long freeze = freezeIndex;
         return out -> {
             out.putInt(reported.size());
             reported.forEach((member, digest) -> digest.write(out.putId(member)));
@@ -174,6 +197,7 @@ final class AgreementLog {
             write(out, now);
             write(out, committed.isPresent());
             committed.ifPresent(each -> each.write(out));
+            out.putLong(freeze);
         };
     }
 
@@ -190,6 +214,7 @@ final class AgreementLog {
         last = in.getFlag() ? Optional.of(SettledValue.read(kind, in)) : Optional.empty();
         settled = in.getFlag();
         frozen = in.getFlag() ? Optional.of(SettledValue.read(kind, in)) : Optional.empty();
+        freezeIndex = in.getLong(0, Long.MAX_VALUE);
         if (settled && last.isEmpty()) {
             throw new MalformedException("settled without a value");
         }

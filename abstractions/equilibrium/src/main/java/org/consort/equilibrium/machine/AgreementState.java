@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.consort.MemberId;
 import org.consort.Outcome;
+import org.consort.equilibrium.AgreementError;
 import org.consort.equilibrium.AgreementStatus;
-import org.consort.models.DeclinedException;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
@@ -33,11 +33,18 @@ final class AgreementState {
     /** The delay doubles with each turn, up to 128 gaps. */
     private static final int MAX_DOUBLINGS = 7;
 
+    /** During a freeze, callers and proposals wait, so the delay is at most 8 gaps. */
+    private static final int MAX_FREEZE_DOUBLINGS = 3;
+
+    /** A freeze is aborted after this many gaps in one view. A move function that never converges would otherwise block proposals forever. */
+    static final int FREEZE_TIMEOUT_GAPS = 1000;
+
     private static final int ASLEEP = 0;
 
     private final AgreementLog log;
     private final GossipExchange exchange;
     private final GossipContext gossip;
+    private final FreezeCallers freezeCallers = new FreezeCallers();
     private final Runnable turns = this::turn;
     private final Runnable answers = this::answer;
     private volatile Optional<AgreementStatus<?>> status = Optional.empty();
@@ -48,6 +55,7 @@ final class AgreementState {
     private boolean isDropped;
     private boolean isSending;
     private int quietTurns;
+    private int freezeGaps;
     private int gaps = ASLEEP;
 
     AgreementState(AgreementLog log, GossipExchange exchange, GossipContext gossip) {
@@ -64,6 +72,10 @@ final class AgreementState {
         return exchange;
     }
 
+    FreezeCallers freezeCallers() {
+        return freezeCallers;
+    }
+
     /** The status of the agreement at this member. Any thread. */
     Optional<AgreementStatus<?>> status() {
         return status;
@@ -74,6 +86,7 @@ final class AgreementState {
         exchange.enter(gossip.view());
         if (isNew) {
             log.enter();
+            freezeGaps = 0;
             mustRetract = false;
             hasUnsent = !exchange.isEmpty();
         }
@@ -87,6 +100,8 @@ final class AgreementState {
     /** The agreement was dropped. */
     void drop() {
         isDropped = true;
+        freezeCallers.fail(new Outcome.Rejected<>(
+                AgreementError.NO_SUCH_AGREEMENT, "agreement '" + log.name() + "' was dropped during the freeze"));
     }
 
     /** Proposes a value of this member. */
@@ -113,11 +128,35 @@ final class AgreementState {
         }
     }
 
-    /** @throws DeclinedException unless the settled value is the one that this member holds, with all its proposals */
-    void checkSettled() {
-        if (!isSettledAs(exchange.convergedValue())) {
-            throw log.unsettled(gossip.view());
+    /** Submits an entry for the callers that wait to freeze, if it is their turn. Their proposals must have been passed to {@link #propose}. */
+    void requestFreeze() {
+        if (log.isFreezing() || !freezeCallers.startBatch()) {
+            return;
         }
+        if (!reported.equals(exchange.convergedValue().map(HeldValue::digest))) {
+            reported = Optional.empty();
+        }
+        gossip.order(RequestCodec.freeze(log.id(), reported), outcome -> {
+            freezeCallers.submitted(ResponseCodec.index(outcome));
+            requestFreeze();
+        });
+    }
+
+    /** The entry with this index has ended the freeze. */
+    void freezeEnded(long index, Outcome<HeldValue> outcome) {
+        freezeGaps = 0;
+        reported = reported.filter(digest -> !digest.equals(ValueDigest.NONE));
+        freezeCallers.ended(index, outcome);
+    }
+
+    private void abortFreeze() {
+        freezeGaps = 0;
+        gossip.order(RequestCodec.abort(log.id(), log.freezeIndex()), outcome -> {
+            if (!outcome.isDone()) {
+                freezeCallers.fail(new Outcome.Unknown<>(
+                        "the freeze of '" + log.name() + "' timed out, and could not be aborted: " + outcome));
+            }
+        });
     }
 
     /**
@@ -168,9 +207,13 @@ final class AgreementState {
 
     /** Runs when the delay is over: moves the value, then sends a message or a report if one is due. */
     private void turn() {
+        freezeGaps += log.isFreezing() ? gaps : 0;
         gaps = ASLEEP;
         if (!gossip.isMember() || isDropped) {
             return;
+        }
+        if (freezeGaps >= FREEZE_TIMEOUT_GAPS) {
+            abortFreeze();
         }
         boolean isNew = hasUnsent && !isSending || exchange.move();
         quietTurns = isNew ? 0 : quietTurns + 1;
@@ -187,7 +230,8 @@ final class AgreementState {
         }
         publish();
         if (!isQuiescent(rest)) {
-            call(1 << Math.min(MAX_DOUBLINGS, Math.max(0, quietTurns - timeoutTurns)));
+            int maxDoublings = log.isFreezing() ? MAX_FREEZE_DOUBLINGS : MAX_DOUBLINGS;
+            call(1 << Math.min(maxDoublings, Math.max(0, quietTurns - timeoutTurns)));
         }
     }
 
@@ -209,7 +253,8 @@ final class AgreementState {
     }
 
     private void report(Optional<HeldValue> rest) {
-        Optional<ValueDigest> digest = rest.map(HeldValue::digest);
+        Optional<ValueDigest> digest =
+                log.isFreezing() && exchange.isEmpty() ? Optional.of(ValueDigest.NONE) : rest.map(HeldValue::digest);
         if (digest.isPresent() && !digest.equals(reported)) {
             reported = digest;
             mustRetract = false;
@@ -240,9 +285,9 @@ final class AgreementState {
         gossip.order(entry, then);
     }
 
-    /** Whether there is nothing left to do: the agreement is settled, or nobody has proposed anything. */
+    /** Whether there is nothing left to do: the agreement is settled, or nobody has proposed anything or asked for a freeze. */
     private boolean isQuiescent(Optional<HeldValue> rest) {
-        return !hasUnsent && exchange.isEmpty() || isSettledAs(rest);
+        return !hasUnsent && exchange.isEmpty() && !log.isFreezing() || isSettledAs(rest);
     }
 
     private boolean isSettledAs(Optional<HeldValue> rest) {

@@ -151,28 +151,13 @@ final class EquilibriumApi implements Equilibrium {
     }
 
     @Override
+    @SuppressWarnings("unchecked")
     public <T> CompletableFuture<T> freeze(String name, AgreementKind<T> kind) {
         Names.check("name", name);
         Optional<EquilibriumStateMachine> at = registry.serving();
-        return ValueFuture.of(at.isEmpty() ? notYet() : at.get().ask(() -> freeze(at.get(), name, kind)));
-    }
-
-    /** Runs on the group's thread, after the proposals that were made here before: the frozen value must include them. */
-    private <T> CompletableFuture<Outcome<T>> freeze(
-            EquilibriumStateMachine machine, String name, AgreementKind<T> kind) {
-        try {
-            AgreementState agreement = machine.agreementState(name, kind);
-            machine.proposed(name);
-            agreement.checkSettled();
-            return machine.context()
-                    .submit(RequestCodec.freeze(agreement.log().id()), Delivery.ATOMIC)
-                    .thenApply(outcome -> ResponseCodec.value(outcome, kind));
-        } catch (DeclinedException declined) {
-            Outcome<T> refused = new Outcome.Rejected<>(declined.reason(), declined.detail());
-            CompletableFuture<Outcome<T>> reply = machine.context().future();
-            machine.context().complete(() -> reply.complete(refused));
-            return reply;
-        }
+        CompletableFuture<Outcome<HeldValue>> frozen =
+                at.isEmpty() ? notYet() : at.get().requestFreeze(name, kind);
+        return ValueFuture.of(frozen.thenApply(outcome -> outcome.map(held -> (T) held.value(kind))));
     }
 
     @Override

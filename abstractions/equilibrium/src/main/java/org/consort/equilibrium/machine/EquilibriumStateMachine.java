@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.View;
@@ -51,24 +51,35 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
     }
 
     /**
-     * Runs a request on the group's thread, after the proposals that were made before. Any thread.
+     * Freezes an agreement, with the proposals that were made here before. Any thread.
      *
      * @return completes even if this machine stops first
      */
-    <T> CompletableFuture<Outcome<T>> ask(Supplier<CompletableFuture<Outcome<T>>> question) {
-        CompletableFuture<Outcome<T>> answer = context().future();
+    CompletableFuture<Outcome<HeldValue>> requestFreeze(String name, AgreementKind<?> kind) {
+        CompletableFuture<Outcome<HeldValue>> answer = context().future();
         Runnable over = () -> answer.complete(
                 new Outcome.NotExecuted<>(Outcome.Reason.NOT_A_MEMBER, "this node is no longer in the group"));
         pendingQueries.add(over);
         context().execute(() -> {
             if (pendingQueries.remove(over)) {
-                question.get().thenAccept(answer::complete);
+                addFreezeCaller(name, kind, outcome -> context().complete(() -> answer.complete(outcome)));
             }
         });
         if (stopped && pendingQueries.remove(over)) {
             over.run();
         }
         return answer;
+    }
+
+    private void addFreezeCaller(String name, AgreementKind<?> kind, Consumer<Outcome<HeldValue>> caller) {
+        try {
+            AgreementState agreement = agreementState(name, kind);
+            proposed(name);
+            agreement.freezeCallers().add(caller);
+            agreement.requestFreeze();
+        } catch (DeclinedException declined) {
+            caller.accept(new Outcome.Rejected<>(declined.reason(), declined.detail()));
+        }
     }
 
     @Override
@@ -89,7 +100,8 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
             case RequestCodec.DROP -> drop(in);
             case RequestCodec.REPORT -> report(entry, in);
             case RequestCodec.RETRACT -> retract(entry, in);
-            case RequestCodec.FREEZE -> freeze(in);
+            case RequestCodec.FREEZE -> freeze(entry, in);
+            case RequestCodec.ABORT -> abort(in);
             default -> throw new MalformedException("an entry of kind " + kind);
         };
     }
@@ -190,6 +202,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
         agreement.log().decide(host.view(), receipt);
         notifySubscriptions(agreement, before);
         agreement.decided();
+        agreement.log().decideFreeze(host.view(), receipt).ifPresent(outcome -> freezeEnded(agreement, outcome));
     }
 
     /** Notifies the subscriptions of what has changed. */
@@ -209,11 +222,38 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
                 .toList();
     }
 
-    private ByteBuffer freeze(ByteReader in) {
+    private ByteBuffer freeze(Entry entry, ByteReader in) {
         AgreementState agreement = known(in);
+        Optional<ValueDigest> reported = in.hasRemaining() ? Optional.of(ValueDigest.read(in)) : Optional.empty();
         in.atEnd();
-        SettledValue frozen = agreement.log().freeze(host.view(), receipt);
-        return ResponseCodec.heldValue(frozen.held());
+        AgreementLog log = agreement.log();
+        // The sender's retraction may have been refused. Its old report must not freeze a value without its proposals.
+        if (!reported.equals(log.reported(entry.sender()))) {
+            log.retract(entry.sender());
+        }
+        log.startFreeze(entry.index());
+        decide(agreement);
+        agreement.reevaluate();
+        return NOTHING;
+    }
+
+    private ByteBuffer abort(ByteReader in) {
+        AgreementState agreement = known(in);
+        long freezeIndex = in.getLong(1, Long.MAX_VALUE);
+        in.atEnd();
+        if (freezeIndex == agreement.log().freezeIndex()) {
+            freezeEnded(agreement, agreement.log().abortFreeze());
+        }
+        return NOTHING;
+    }
+
+    /** Takes the proposals that were held back before the next freeze can start, so that a series of freezes does not starve them. */
+    private void freezeEnded(AgreementState agreement, Outcome<HeldValue> outcome) {
+        agreement.freezeEnded(receipt.index(), outcome);
+        if (registry.isVisible(this)) {
+            proposed(agreement.log().name());
+            agreement.requestFreeze();
+        }
     }
 
     @Override
@@ -258,9 +298,10 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
         }
     }
 
-    /** Takes the new proposals of this node for an agreement. Group's thread. */
+    /** Takes the new proposals of this node for an agreement, unless a freeze holds them back. Group's thread. */
     void proposed(String name) {
         state.named(name)
+                .filter(agreement -> !agreement.log().isFreezing())
                 .ifPresent(agreement -> registry.proposals()
                         .takeFresh(name, agreement.log().kind())
                         .ifPresent(agreement::propose));
@@ -316,8 +357,24 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
     }
 
     @Override
+    public boolean isAwaited() {
+        return state.all().stream()
+                .anyMatch(agreement -> agreement.freezeCallers().hasBatch());
+    }
+
+    private void failFreezeCallers() {
+        for (AgreementState agreement : state.all()) {
+            agreement
+                    .freezeCallers()
+                    .fail(new Outcome.Unknown<>("this member left the group or updated the model during the freeze of '"
+                            + agreement.log().name() + "': freeze it again"));
+        }
+    }
+
+    @Override
     public void stop() {
         stopped = true;
+        failFreezeCallers();
         for (Runnable over : pendingQueries) {
             if (pendingQueries.remove(over)) {
                 context().callback(over);
@@ -339,6 +396,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
 
     @Override
     protected void begin(Optional<EquilibriumState> restored) {
+        failFreezeCallers();
         restored.ifPresent(saved -> state = saved);
         awaitsView = true;
     }

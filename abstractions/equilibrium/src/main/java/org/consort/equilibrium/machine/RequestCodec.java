@@ -20,11 +20,12 @@ final class RequestCodec {
     static final int REPORT = 3;
     static final int RETRACT = 4;
     static final int FREEZE = 5;
+    static final int ABORT = 6;
 
-    private static final int JOIN = 1;
+    private static final int MAX_MAP = 1;
     private static final int MIDPOINT = 2;
     private static final int AVERAGE = 3;
-    private static final int OWN = 4;
+    private static final int CUSTOM = 4;
 
     private RequestCodec() {}
 
@@ -56,8 +57,20 @@ final class RequestCodec {
         return new ByteWriter().putByte(RETRACT).putLong(id).buffer();
     }
 
-    static ByteBuffer freeze(long id) {
-        return new ByteWriter().putByte(FREEZE).putLong(id).buffer();
+    /**
+     * Starts a freeze, or joins the one in progress.
+     *
+     * @param reported the sender's report, if that still includes all its proposals. Any other report of the sender is retracted
+     */
+    static ByteBuffer freeze(long id, Optional<ValueDigest> reported) {
+        ByteWriter out = new ByteWriter().putByte(FREEZE).putLong(id);
+        reported.ifPresent(digest -> digest.write(out));
+        return out.buffer();
+    }
+
+    /** Ends the freeze that started at this index, because the members do not converge. */
+    static ByteBuffer abort(long id, long freezeIndex) {
+        return new ByteWriter().putByte(ABORT).putLong(id).putLong(freezeIndex).buffer();
     }
 
     static void write(ByteWriter out, AgreementKind<?> kind) {
@@ -66,9 +79,9 @@ final class RequestCodec {
         } else if (kind instanceof Average average) {
             out.putByte(AVERAGE).putDouble(average.epsilon());
         } else if (kind instanceof CustomKind own) {
-            Names.write(out.putByte(OWN).putDouble(own.epsilon()), own.function());
+            Names.write(out.putByte(CUSTOM).putDouble(own.epsilon()), own.function());
         } else {
-            out.putByte(JOIN);
+            out.putByte(MAX_MAP);
         }
     }
 
@@ -76,10 +89,10 @@ final class RequestCodec {
         int kind = in.getByte();
         try {
             return switch (kind) {
-                case JOIN -> new MaxMap();
+                case MAX_MAP -> new MaxMap();
                 case MIDPOINT -> new Midpoint(in.getFiniteDouble());
                 case AVERAGE -> new Average(in.getFiniteDouble());
-                case OWN -> own(in.getFiniteDouble(), Names.read(in));
+                case CUSTOM -> own(in.getFiniteDouble(), Names.read(in));
                 default -> throw new MalformedException("an agreement of kind " + kind);
             };
         } catch (IllegalArgumentException e) {

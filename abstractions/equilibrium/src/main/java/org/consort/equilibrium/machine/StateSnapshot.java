@@ -19,7 +19,7 @@ import org.consort.spi.model.Snapshot;
  */
 final class StateSnapshot implements Snapshot {
 
-    private static final SnapshotFormat FORMAT = new SnapshotFormat(EquilibriumFactory.NAME, 0x43455131);
+    private static final SnapshotFormat FORMAT = new SnapshotFormat(EquilibriumFactory.NAME, 0x43455132);
 
     private final long view;
     private final List<Consumer<ByteWriter>> agreements = new ArrayList<>();

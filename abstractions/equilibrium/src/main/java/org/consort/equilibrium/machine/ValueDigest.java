@@ -8,6 +8,9 @@ import org.consort.spi.ByteWriter;
 /** The SHA-256 digest of a held value. Two members with the same digest hold the same value. */
 record ValueDigest(long first, long second, long third, long fourth) {
 
+    /** Stands for no value at all. */
+    static final ValueDigest NONE = new ValueDigest(0, 0, 0, 0);
+
     static ValueDigest of(byte[] evidence) {
         ByteBuffer hash = ByteBuffer.wrap(Digests.sha256().digest(evidence));
         return new ValueDigest(hash.getLong(), hash.getLong(), hash.getLong(), hash.getLong());

@@ -59,9 +59,9 @@ class EquilibriumContractTest extends AbstractionContract {
             case 0, 1 -> RequestCodec.open("average", AVERAGE);
             case 2, 3 -> RequestCodec.open("join", JOIN);
             case 4 -> random.chance(0.03) ? RequestCodec.drop("average") : RequestCodec.open("join", AVERAGE);
-            case 5 -> random.chance(0.3) ? RequestCodec.retract(id) : RequestCodec.freeze(id);
+            case 5 -> random.chance(0.3) ? RequestCodec.retract(id) : RequestCodec.abort(id, random.between(2, 40));
             case 6 -> ByteBuffer.wrap(new byte[] {3, 2, 0, (byte) random.any()});
-            case 7 -> RequestCodec.freeze(id);
+            case 7 -> RequestCodec.freeze(id, Optional.of(table(random.below(2)).digest()));
             default -> report(id, random);
         };
     }

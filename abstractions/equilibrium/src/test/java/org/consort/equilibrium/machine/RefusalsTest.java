@@ -74,28 +74,6 @@ class RefusalsTest {
     }
 
     @Test
-    void what_is_not_settled_is_not_frozen() {
-        cluster.settled(load.open());
-        assertEquals(
-                Optional.of(AgreementError.NOT_SETTLED),
-                cluster.settled(Outcome.of(load.freeze())).rejection());
-        load.propose(1.0);
-        cluster.settle();
-        load.propose(5.0);
-        assertEquals(
-                Optional.of(AgreementError.NOT_SETTLED),
-                cluster.settled(Outcome.of(load.freeze())).rejection(),
-                "with a proposal that others do not know yet");
-        Outcome<Double> frozen = cluster.settled(Outcome.of(load.freeze()));
-        assertEquals(5.0, frozen.orThrow());
-        load.propose(7.0);
-        cluster.settle();
-        cluster.nodes.forEach(node -> assertEquals(
-                5.0,
-                node.api().agreement("load", load.kind()).frozen().orElseThrow().value()));
-    }
-
-    @Test
     void joined_values_are_bounded() {
         Agreement<Map<String, Long>> seen = equilibrium.agreement("seen", new MaxMap());
         cluster.settled(seen.open());

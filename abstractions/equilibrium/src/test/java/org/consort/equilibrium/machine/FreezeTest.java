@@ -1,0 +1,192 @@
+package org.consort.equilibrium.machine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Outcome;
+import org.consort.equilibrium.Agreement;
+import org.consort.equilibrium.AgreementError;
+import org.consort.equilibrium.AgreementKind;
+import org.consort.equilibrium.Average;
+import org.consort.equilibrium.CustomKind;
+import org.consort.equilibrium.MaxMap;
+import org.consort.equilibrium.Midpoint;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class FreezeTest {
+
+    private static final Average AVERAGE = new Average(0.1);
+
+    private final Cluster cluster = new Cluster(3);
+
+    static List<AgreementKind<?>> kinds() {
+        return List.of(new MaxMap(), AVERAGE, new Midpoint(0.1), new CustomKind("half", 0.1));
+    }
+
+    @ParameterizedTest
+    @MethodSource("kinds")
+    void concurrent_freezes_complete_while_members_propose_die_and_join(AgreementKind<Object> kind) {
+        cluster.nodes.forEach(FreezeTest::register);
+        open(kind);
+        List<Object> settled = new ArrayList<>();
+        at(1, kind).onSettled(0.1, status -> settled.add(status.value()));
+        List<CompletableFuture<Object>> freezes = new ArrayList<>();
+
+        for (long step = 0; step < 300; step++) {
+            if (step == 50) {
+                cluster.crash(0);
+            } else if (step == 100) {
+                register(cluster.join(0));
+                cluster.pass(Cluster.GAP);
+            }
+            for (Cluster.Node node : cluster.nodes) {
+                Object number = 10.0 * step + node.member.ordinal();
+                node.api().propose("a", kind, kind.equals(new MaxMap()) ? Map.of(node.name(), step) : number);
+                CompletableFuture<Object> freeze = node.api().freeze("a", kind);
+                if (step < 200 && node.member.ordinal() > 0) {
+                    freezes.add(freeze);
+                }
+            }
+            cluster.pass(Cluster.GAP / 2);
+        }
+
+        freezes.forEach(freeze -> assertTrue(freeze.isDone() && settled.contains(freeze.join()), freeze.toString()));
+        assertTrue(freezes.stream().map(CompletableFuture::join).distinct().count() > 5, "proposals were starved");
+    }
+
+    @Test
+    void a_proposal_during_a_freeze_is_in_the_next_one() {
+        var first = stalledFreeze();
+        at(0, AVERAGE).propose(5.0);
+        var second = at(0, AVERAGE).freeze();
+        cluster.nodes.get(2).isCut = false;
+
+        assertEquals(1.0, cluster.settled(first).orThrow());
+        assertEquals(5.0, cluster.settled(second));
+    }
+
+    @Test
+    void held_proposals_count_after_the_caller_has_died() {
+        var freeze = stalledFreeze();
+        at(1, AVERAGE).propose(7.0);
+        cluster.nodes.get(2).isCut = false;
+        cluster.crash(0);
+
+        assertInstanceOf(Outcome.Unknown.class, cluster.settled(freeze));
+        assertEquals(7.0, at(1, AVERAGE).status().orElseThrow().value());
+        assertTrue(cluster.now() < 100 * Cluster.GAP, "the freeze ended only at its timeout");
+    }
+
+    @Test
+    void the_frozen_value_has_a_proposal_whose_retraction_was_refused_but_no_later_one() {
+        Agreement<Double> load = open(AVERAGE);
+        load.propose(1.0);
+        cluster.settle();
+        cluster.nodes.get(0).rejects = true;
+        load.propose(5.0);
+        cluster.pass(0);
+        cluster.nodes.get(0).rejects = false;
+
+        assertEquals(5.0, cluster.settled(load.freeze()));
+        load.propose(7.0);
+        cluster.settle();
+        assertEquals(5.0, at(2, AVERAGE).frozen().orElseThrow().value());
+    }
+
+    @Test
+    void a_settled_value_is_frozen_with_one_entry() {
+        open(AVERAGE).propose(1.0);
+        cluster.settle();
+        long before = cluster.ordered;
+
+        assertEquals(1.0, cluster.settled(at(1, AVERAGE).freeze()));
+        assertEquals(before + 1, cluster.ordered);
+    }
+
+    @ParameterizedTest
+    @MethodSource("kinds")
+    void there_is_no_value_until_any_member_has_proposed(AgreementKind<Object> kind) {
+        cluster.nodes.forEach(FreezeTest::register);
+        Agreement<Object> agreement = open(kind);
+        for (int i = 0; i < 2; i++) {
+            assertEquals(
+                    Optional.of(AgreementError.NO_VALUE),
+                    cluster.settled(Outcome.of(agreement.freeze())).rejection());
+        }
+        Object value = kind.equals(new MaxMap()) ? Map.of("n", 1L) : 1.0;
+        at(2, kind).propose(value);
+
+        assertEquals(value, cluster.settled(agreement.freeze()));
+    }
+
+    @Test
+    void a_function_that_never_converges_does_not_block_proposals_forever() {
+        CustomKind kind = new CustomKind("stay", 0.1);
+        cluster.nodes.forEach(node -> node.api().register("stay", (own, others) -> own));
+        open(kind).propose(1.0);
+        at(1, kind).propose(2.0);
+        var freeze = Outcome.of(at(0, kind).freeze());
+        cluster.pass(10 * Cluster.GAP);
+        cluster.nodes.forEach(node -> node.api().propose("a", kind, 3.0));
+
+        assertEquals(
+                Optional.of(AgreementError.NOT_SETTLED), cluster.settled(freeze).rejection());
+        assertEquals(3.0, at(0, kind).status().orElseThrow().value());
+    }
+
+    @Test
+    void a_caller_that_is_cut_off_from_the_log_does_not_wait_forever() {
+        var freeze = stalledFreeze();
+        cluster.nodes.forEach(node -> node.rejects = true);
+        cluster.pass((AgreementState.FREEZE_TIMEOUT_GAPS + 20) * Cluster.GAP);
+
+        assertTrue(freeze.isDone());
+        assertInstanceOf(Outcome.Unknown.class, freeze.join());
+    }
+
+    @Test
+    void waiting_callers_are_bounded_and_a_drop_rejects_them() {
+        var freezes = new ArrayList<>(List.of(stalledFreeze()));
+        for (int i = 0; i < FreezeCallers.MAX_QUEUED; i++) {
+            freezes.add(Outcome.of(at(0, AVERAGE).freeze()));
+        }
+        var tooMany = Outcome.of(at(0, AVERAGE).freeze());
+        cluster.settled(cluster.at(1).drop("a"));
+
+        assertInstanceOf(Outcome.NotExecuted.class, cluster.settled(tooMany));
+        freezes.forEach(
+                freeze -> assertTrue(freeze.isDone() && freeze.join().isRejected(AgreementError.NO_SUCH_AGREEMENT)));
+    }
+
+    /** The first member proposes 1 and freezes, while the last one gets no messages. */
+    private CompletableFuture<Outcome<Double>> stalledFreeze() {
+        cluster.nodes.get(2).isCut = true;
+        open(AVERAGE).propose(1.0);
+        var freeze = Outcome.of(at(0, AVERAGE).freeze());
+        cluster.pass(5 * Cluster.GAP);
+        assertFalse(freeze.isDone());
+        return freeze;
+    }
+
+    private <T> Agreement<T> open(AgreementKind<T> kind) {
+        cluster.settled(at(0, kind).open());
+        return at(0, kind);
+    }
+
+    private <T> Agreement<T> at(int node, AgreementKind<T> kind) {
+        return cluster.at(node).agreement("a", kind);
+    }
+
+    private static void register(Cluster.Node node) {
+        node.api().register("half", (own, others) -> (own + others[0]) / 2);
+    }
+}
