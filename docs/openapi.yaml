@@ -927,7 +927,7 @@ paths:
               properties:
                 kind: { $ref: "#/components/schemas/AgreementKind" }
                 epsilon: { type: number, exclusiveMinimum: 0, default: 0.001, description: "For numeric kinds, the maximum difference between settled members" }
-                function: { type: string, description: "For the kind own, the name of a function that is registered on the nodes" }
+                function: { type: string, description: "For the kind custom, the name of a function that is registered on the nodes" }
       responses:
         "200": { $ref: "#/components/responses/Acked" }
         default: { $ref: "#/components/responses/Problem" }
@@ -943,7 +943,7 @@ paths:
       - $ref: "#/components/parameters/agreement"
     post:
       operationId: propose
-      summary: Propose a value for this node. It replaces the node's previous proposal, except in a join
+      summary: Propose a value for this node. It replaces the node's previous proposal, except in a max-map
       requestBody:
         required: true
         content:
@@ -967,7 +967,7 @@ paths:
       - $ref: "#/components/parameters/agreement"
     post:
       operationId: freeze
-      summary: Commit the value as soon as the members have settled
+      summary: Settle the value and commit it, even while members keep proposing
       requestBody:
         content:
           application/json:
@@ -975,7 +975,7 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                waitMillis: { type: integer, minimum: 0, description: "How long to wait for the members to settle. Defaults to three quarters of the request timeout" }
+                waitMillis: { type: integer, minimum: 0, description: "How long to wait for the members to settle; the outcome is unknown after that. Defaults to three quarters of the request timeout" }
       responses:
         "200":
           description: The value is in the log, and includes this node's earlier proposals
@@ -1473,9 +1473,9 @@ components:
     State:
       enum: [JOINING, ACTIVE, BLOCKED, LEFT]
     AgreementKind:
-      enum: [join, midpoint, average, own]
+      enum: [max-map, midpoint, average, custom]
     AgreementValue:
-      description: A number, or an object of integers for a join
+      description: A number, or an object of integers for a max-map
       oneOf:
         - type: number
         - type: object

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.consort.Outcome;
-import org.consort.Registration;
 import org.consort.equilibrium.AgreementError;
 import org.consort.equilibrium.AgreementInfo;
 import org.consort.equilibrium.AgreementKind;
@@ -23,7 +22,7 @@ final class AgreementHandlers {
 
     private static final String AGREEMENTS = "/v1/groups/{group}/agreements";
     private static final String AGREEMENT = AGREEMENTS + "/{agreement}";
-    private static final List<String> KINDS = List.of("join", "midpoint", "average", "own");
+    private static final List<String> KINDS = List.of("max-map", "midpoint", "average", "custom");
     private static final double EPSILON = 0.001;
 
     private AgreementHandlers() {}
@@ -36,20 +35,20 @@ final class AgreementHandlers {
                 new Command("agree view NAME", "Show an agreement", "GET ~/agreements/{NAME}").prints(columns),
                 new Command(
                                 "agree open NAME KIND [--epsilon NUMBER] [--function NAME]",
-                                "Open an agreement of kind join, midpoint, average or own",
+                                "Open an agreement of kind max-map, midpoint, average or custom",
                                 "PUT ~/agreements/{NAME}")
                         .sends("{'kind': 'KIND', 'epsilon': '#--epsilon', 'function': '--function'}")
                         .example("load average --epsilon 0.01"),
                 new Command(
                                 "agree propose NAME VALUE",
-                                "Propose a number, or KEY=NUMBER for a join",
+                                "Propose a number, or KEY=NUMBER for a max-map",
                                 "POST ~/agreements/{NAME}/propose")
                         .before(AgreementHandlers::splitProposal)
                         .sends("{'value': '#VALUE'}")
                         .prints(columns),
                 new Command(
                                 "agree freeze NAME [--wait DURATION]",
-                                "Record the settled value in the log",
+                                "Settle the value and record it in the log",
                                 "POST ~/agreements/{NAME}/freeze")
                         .sends("{'waitMillis': '--wait'}")
                         .prints("value epoch=receipt.epoch index=receipt.index"),
@@ -129,11 +128,11 @@ final class AgreementHandlers {
 
     private static Map<String, Object> kindFacts(AgreementKind<?> kind) {
         Map<String, Object> facts = new LinkedHashMap<>();
-        if (kind instanceof CustomKind own) {
-            facts.put("kind", "own");
-            facts.put("function", own.function());
+        if (kind instanceof CustomKind custom) {
+            facts.put("kind", "custom");
+            facts.put("function", custom.function());
         } else {
-            facts.put("kind", kind instanceof MaxMap ? "join" : kind instanceof Average ? "average" : "midpoint");
+            facts.put("kind", kind instanceof MaxMap ? "max-map" : kind instanceof Average ? "average" : "midpoint");
         }
         facts.put("epsilon", kind.epsilon());
         return facts;
@@ -150,19 +149,19 @@ final class AgreementHandlers {
 
     private static AgreementKind<?> kind(ApiRequest request, JsonFields fields) {
         String name = fields.text("kind");
-        if (fields.has("function") != name.equals("own")) {
-            throw fields.wrong("function", "names the function of kind 'own' and is not allowed with other kinds");
+        if (fields.has("function") != name.equals("custom")) {
+            throw fields.wrong("function", "names the function of kind 'custom' and is not allowed with other kinds");
         }
-        if (fields.has("epsilon") && name.equals("join")) {
+        if (fields.has("epsilon") && name.equals("max-map")) {
             throw fields.wrong(
-                    "epsilon", "applies only to numeric kinds: with kind 'join', all members reach the same value");
+                    "epsilon", "applies only to numeric kinds: with kind 'max-map', all members reach the same value");
         }
         double epsilon = fields.has("epsilon") ? fields.decimal("epsilon") : EPSILON;
         return request.call(() -> switch (name) {
-            case "join" -> new MaxMap();
+            case "max-map" -> new MaxMap();
             case "midpoint" -> new Midpoint(epsilon);
             case "average" -> new Average(epsilon);
-            case "own" -> new CustomKind(fields.text("function"), epsilon);
+            case "custom" -> new CustomKind(fields.text("function"), epsilon);
             default ->
                 throw fields.wrong(
                         "kind",
@@ -184,8 +183,8 @@ final class AgreementHandlers {
         JsonFields fields = request.fields();
         Equilibrium equilibrium = request.model(Equilibrium.class);
         Outcomes.now(request, () -> {
-            if (info.kind() instanceof MaxMap join) {
-                equilibrium.propose(info.name(), join, fields.numbers("value"));
+            if (info.kind() instanceof MaxMap map) {
+                equilibrium.propose(info.name(), map, fields.numbers("value"));
             } else {
                 equilibrium.propose(info.name(), ofNumbers(info.kind()), fields.decimal("value"));
             }
@@ -194,46 +193,25 @@ final class AgreementHandlers {
         return ApiResponse.of(facts(named(request)));
     }
 
-    /** All kinds but {@code join} agree on numbers. */
+    /** All kinds but {@code max-map} agree on numbers. */
     @SuppressWarnings("unchecked")
     private static AgreementKind<Double> ofNumbers(AgreementKind<?> kind) {
         return (AgreementKind<Double>) kind;
     }
 
-    /** Waits for members to settle, since an HTTP client can't be called back. Tries again if another proposal came first. */
     private static <T> ApiResponse freeze(ApiRequest request, AgreementKind<T> kind) {
         Duration timeout = request.within(request.fields().millis("waitMillis"));
-        Freezing<T> freezing = new Freezing<>(
-                request.model(Equilibrium.class),
-                request.variable("agreement"),
-                kind,
-                System.nanoTime() + timeout.toNanos());
-        return ApiResponse.later(request.inTime(freezing.result()).thenApply(AgreementHandlers::frozen), () -> {});
+        CompletableFuture<Outcome<T>> outcome = Outcome.of(
+                        request.model(Equilibrium.class).freeze(request.variable("agreement"), kind))
+                .completeOnTimeout(
+                        new Outcome.Unknown<>("the members have not settled within " + timeout.toMillis() + " ms"),
+                        timeout.toNanos(),
+                        TimeUnit.NANOSECONDS);
+        return ApiResponse.later(request.inTime(outcome).thenApply(AgreementHandlers::frozen), () -> {});
     }
 
     private static <T> ApiResponse frozen(Outcome<T> reply) {
         Outcome.Done<T> done = Outcomes.done(reply);
         return ApiResponse.acked(done.receipt(), Map.of("value", done.value()));
-    }
-
-    /** Freezes an agreement when its members have settled, or refuses at the deadline. */
-    private record Freezing<T>(Equilibrium equilibrium, String name, AgreementKind<T> kind, long deadlineNanos) {
-
-        CompletableFuture<Outcome<T>> result() {
-            return Outcome.of(equilibrium.freeze(name, kind)).thenCompose(reply -> {
-                long left = deadlineNanos - System.nanoTime();
-                return left > 0 && reply.isRejected(AgreementError.NOT_SETTLED)
-                        ? settled(left).thenCompose(settled -> result())
-                        : CompletableFuture.completedFuture(reply);
-            });
-        }
-
-        private CompletableFuture<Boolean> settled(long nanos) {
-            CompletableFuture<Boolean> settled = new CompletableFuture<>();
-            Registration registration =
-                    equilibrium.onSettled(name, kind, kind.epsilon(), standing -> settled.complete(true));
-            return settled.completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS)
-                    .whenComplete((value, failure) -> registration.close());
-        }
     }
 }

@@ -55,7 +55,7 @@ class CommandTest {
         stack set main ring --force --yes | main/stack/force {"protocol":"ring","settings":{},"confirmed":true}
         lock take t --lease=0.5s | g/locks {"scopes":[{"table":"t"}],"leaseMillis":500}
         memory write r 0x10 -1 --type byte | g/memory/r/put {"offset":16,"type":"byte","value":-1}
-        agree open x own --function f --epsilon 0.5 | g/agreements/x {"kind":"own","epsilon":0.5,"function":"f"}
+        agree open x custom --function f --epsilon 0.5 | g/agreements/x {"kind":"custom","epsilon":0.5,"function":"f"}
         agree propose x 0.5 | g/agreements/x/propose {"value":0.5}
         agree propose x a=3 | g/agreements/x/propose {"value":{"a":3}}
         job submit --id x ls -l -- --all -h | g/jobs {"command":["ls","-l","--all","-h"],"id":"x"}
