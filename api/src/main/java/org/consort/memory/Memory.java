@@ -84,6 +84,10 @@ public interface Memory {
      * cancel or complete the future itself, not one that depends on it. The party no longer counts once its withdrawal, or this member's
      * next arrival, is in the log.
      *
+     * <p>Rejected with {@link MemoryError#PARTY_LEFT} if a member has left the view that waited at this barrier, or that passed it with this
+     * node the last time. Until this node has passed the barrier, any member may be a party: after one has left, the call is rejected if the
+     * barrier does not open within 5 s. The rejection is not repeated: arrive again to wait for a replacement.
+     *
      * <p>{@link Session#awaitBarrier} releases what the session has written before it waits.
      *
      * @throws IllegalArgumentException if the name is invalid, or the number of parties not from 1 to {@link BarrierResult#MAX_PARTIES}

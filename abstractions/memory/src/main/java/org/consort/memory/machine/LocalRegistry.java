@@ -11,6 +11,7 @@ import org.consort.spi.memory.ReleasedWrites;
 final class LocalRegistry extends ModelRegistry<MemoryStateMachine, MemoryCounters> {
 
     private final PendingCallers<ReleasedWrites> publications = new PendingCallers<>();
+    private final KnownParties knownParties = new KnownParties();
     private final BarrierCallers barrierCallers = new BarrierCallers();
     private final Watchers watchers = new Watchers(this);
 
@@ -53,6 +54,10 @@ final class LocalRegistry extends ModelRegistry<MemoryStateMachine, MemoryCounte
     /** Settles a publication, if it is not settled yet. */
     void settle(long token, ReleasedWrites.Fate fate) {
         publications.take(token).ifPresent(publication -> publication.settle(fate));
+    }
+
+    KnownParties knownParties() {
+        return knownParties;
     }
 
     BarrierCallers barrierCallers() {

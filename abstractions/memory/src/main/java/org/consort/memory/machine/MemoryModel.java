@@ -1,6 +1,7 @@
 package org.consort.memory.machine;
 
 import java.util.Map;
+import java.util.concurrent.ConcurrentMap;
 import org.consort.Group;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.StateMachine;
@@ -22,6 +23,11 @@ final class MemoryModel implements Model {
     @Override
     public Object api() {
         return api;
+    }
+
+    @Override
+    public void attach(ConcurrentMap<String, Object> shared) {
+        registry.knownParties().attach(shared);
     }
 
     @Override

@@ -29,6 +29,7 @@ import org.consort.spi.model.StateMachineContext;
 final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
 
     private final LocalRegistry registry;
+    private final PartyLossDetector lossDetector;
     private volatile MemoryState state = new MemoryState();
     private volatile boolean stopped;
     private long line;
@@ -36,6 +37,7 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
     MemoryStateMachine(StateMachineContext context, LocalRegistry registry) {
         super(context, registry.counters());
         this.registry = registry;
+        this.lossDetector = new PartyLossDetector(context, self(), registry.knownParties());
     }
 
     /** The current state. Any thread, but only the group's thread may use its barriers. */
@@ -161,9 +163,11 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
         if (passed.isEmpty()) {
             if (entry.isLocal()) {
                 registry.barrierCallers().find(name, token).ifPresent(caller -> attach(caller, arrival));
+                lossDetector.waits(name, parties, arrival);
             }
             return Responses.waiting();
         }
+        lossDetector.passed(name, passed);
         Receipt receipt = receipt(entry);
         for (int i = 0; i < passed.size(); i++) {
             replyTo(passed.get(i), new Outcome.Done<>(receipt, new BarrierResult(entry.index(), i)));
@@ -193,7 +197,7 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
         return NOTHING;
     }
 
-    /** Removes an arrival of the sender for which no caller waits any more. */
+    /** Removes an arrival of the sender for which no caller waits any more, or whose barrier has lost a party. */
     private ByteBuffer abandon(Entry entry, ByteReader in) {
         String name = Names.read(in);
         long index = in.getLong();
@@ -206,11 +210,16 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
     private void removeOwn(Entry entry, String barrier, Predicate<BarrierArrival> which) {
         state.barriers()
                 .remove(barrier, arrival -> arrival.member().equals(entry.sender()) && which.test(arrival))
-                .forEach(arrival ->
-                        replyTo(arrival, new Outcome.Unknown<>("its arrival at '" + barrier + "' was abandoned")));
+                .forEach(arrival -> replyTo(
+                        arrival,
+                        lossDetector
+                                .withdrawn(arrival)
+                                .orElseGet(() ->
+                                        new Outcome.Unknown<>("its arrival at '" + barrier + "' was abandoned"))));
     }
 
     private void replyTo(BarrierArrival arrival, Outcome<BarrierResult> reply) {
+        lossDetector.forget(arrival);
         arrival.takeCaller().ifPresent(caller -> {
             registry.barrierCallers().remove(caller);
             context().complete(() -> caller.future().complete(reply));
@@ -226,7 +235,16 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
         } else if (registry.isVisible(this)) {
             registry.watchers().follow(line);
         }
+        lossDetector.enter(view, state.barriers().all());
+        if (!view.contains(self())) {
+            leaveBarriers();
+        }
         state.barriers().removeAll(member -> !view.contains(member));
+    }
+
+    @Override
+    public void alarm(long token) {
+        lossDetector.alarm();
     }
 
     @Override

@@ -102,7 +102,7 @@ final class RequestCodec {
         return Names.write(new ByteWriter(1 + NAME).putByte(WITHDRAW), barrier).buffer();
     }
 
-    /** Removes the sender's arrival with this index, for which no caller waits any more. */
+    /** Removes the sender's arrival with this index. */
     static ByteBuffer abandon(String barrier, long arrival) {
         return Names.write(new ByteWriter(1 + NAME + Long.BYTES).putByte(ABANDON), barrier)
                 .putLong(arrival)
