@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -56,6 +58,43 @@ class GuideExamplesTest {
         }
 
         Await.until("the end of the members", () -> members().isEmpty(), this::printed);
+    }
+
+    @Test
+    void the_rod_is_as_warm_as_in_a_sequential_computation() throws Exception {
+        double[] rod = new double[32];
+        rod[0] = 100;
+        for (int step = 0; step < 300; step++) {
+            double[] before = rod.clone();
+            for (int cell = 1; cell <= 30; cell++) {
+                rod[cell] = (before[cell - 1] + before[cell + 1]) / 2;
+            }
+        }
+
+        assertEquals("the middle has " + rod[16] + " degrees", runAndKill("memory", "computed step 150"));
+        assertTrue(printed().contains("waits for a replacement"), printed());
+        assertEquals(1, find("member-0 computed step 100", printed()).size(), "the replacement started over");
+    }
+
+    @Test
+    void no_record_is_trimmed_that_a_reader_still_needs() throws Exception {
+        assertEquals("all 2000 records can be deleted", runAndKill("equilibrium", "read 1000,"));
+
+        Map<String, Long> lastStarts = new HashMap<>();
+        find("(member-\\d) starts after record (\\d+)", printed())
+                .forEach(line -> lastStarts.put(line.group(1), Long.parseLong(line.group(2))));
+        assertTrue(lastStarts.getOrDefault("member-0", 0L) >= 1000, "a frozen position was lost: " + printed());
+        List<MatchResult> trims = find("(member-\\d) read (\\d+), froze (.*), can trim (\\d+)", printed());
+        assertTrue(trims.size() >= 5, printed());
+        for (MatchResult trim : trims) {
+            Map<String, Long> frozen = new HashMap<>();
+            find("(member-\\d)=(\\d+)", trim.group(3))
+                    .forEach(entry -> frozen.put(entry.group(1), Long.parseLong(entry.group(2))));
+            assertEquals(Long.valueOf(trim.group(2)), frozen.get(trim.group(1)), trim.group());
+            long trimmed = Long.parseLong(trim.group(4));
+            lastStarts.forEach((reader, start) ->
+                    assertTrue(trimmed <= Math.max(start, frozen.getOrDefault(reader, 0L)), trim.group()));
+        }
     }
 
     @Test

@@ -23,7 +23,8 @@ import org.consort.internal.FileTrees;
  */
 public final class ExampleRun {
 
-    private static final Map<String, String> PROGRAMS = Map.of("control", "RollingUpgrade", "database", "SeatSale");
+    private static final Map<String, String> PROGRAMS = Map.of(
+            "control", "RollingUpgrade", "database", "SeatSale", "equilibrium", "StreamReaders", "memory", "HeatedRod");
     private static final int MEMBERS = 3;
     private static final String RESULT = "result: ";
     /** The exit codes after SIGKILL and SIGTERM. */
