@@ -1,10 +1,10 @@
 package org.consort.memory.machine;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.consort.Member;
 import org.consort.MemberId;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What this node knows about the parties of barriers, over all incarnations of its member. It is not replicated. It outlives the bundle, so it uses
- * none of the bundle's classes. Group's thread.
+ * none of the bundle's classes. A barrier's key is its name and its number of parties. Group's thread.
  */
 final class KnownParties {
 
@@ -21,57 +21,87 @@ final class KnownParties {
     static final int MAX_BARRIERS = 1024;
 
     /** The member of each party that passed a barrier with this node the last time. The oldest barrier comes first. */
-    private volatile Map<String, List<MemberId>> passed = new LinkedHashMap<>();
+    private volatile Map<Map.Entry<String, Integer>, List<MemberId>> passed = new LinkedHashMap<>();
+
+    /** The barriers that have rejected a caller since the last departure, and how many parties of this node each has yet to reject. */
+    private volatile Map<Map.Entry<String, Integer>, Integer> rejected = new LinkedHashMap<>();
 
     private volatile AtomicReference<@Nullable View> view = new AtomicReference<>();
-    private volatile AtomicReference<@Nullable MemberId> unreported = new AtomicReference<>();
+
+    /** The last member that has left, until a barrier opens that has rejected a caller. */
+    private volatile AtomicReference<@Nullable MemberId> departed = new AtomicReference<>();
 
     /** Continues with what earlier versions of the bundle knew. */
     @SuppressWarnings("unchecked")
     void attach(Map<String, Object> shared) {
-        passed = (Map<String, List<MemberId>>) shared.computeIfAbsent("passed", key -> passed);
+        passed = (Map<Map.Entry<String, Integer>, List<MemberId>>) shared.computeIfAbsent("passed", key -> passed);
+        rejected = (Map<Map.Entry<String, Integer>, Integer>) shared.computeIfAbsent("rejected", key -> rejected);
         view = (AtomicReference<@Nullable View>) shared.computeIfAbsent("view", key -> view);
-        unreported = (AtomicReference<@Nullable MemberId>) shared.computeIfAbsent("unreported", key -> unreported);
+        departed = (AtomicReference<@Nullable MemberId>) shared.computeIfAbsent("departed", key -> departed);
     }
 
     /** This node is a member of a view. */
     void enter(View next) {
         View before = view.getAndSet(next);
         if (before != null) {
-            firstGone(before.members().stream().map(Member::id).toList()).ifPresent(unreported::set);
+            firstGone(before.members().stream().map(Member::id).toList()).ifPresent(member -> {
+                departed.set(member);
+                rejected.clear();
+            });
         }
     }
 
     /** These parties have passed a barrier, and one of them is at this node. */
     void passed(String barrier, List<MemberId> parties) {
-        String key = key(barrier, parties.size());
-        passed.remove(key);
-        passed.put(key, new ArrayList<>(parties));
-        if (passed.size() > MAX_BARRIERS) {
-            passed.remove(passed.keySet().iterator().next());
+        var key = Map.entry(barrier, parties.size());
+        List<MemberId> before = passed.getOrDefault(key, List.of());
+        if (rejected.remove(key) != null) {
+            departed.set(null);
+            // The same parties often use several barriers in turn, so the replacement is expected at all of them.
+            Set<MemberId> replaced = Set.copyOf(before);
+            passed.replaceAll((other, members) ->
+                    members.size() == parties.size() && replaced.equals(Set.copyOf(members)) ? parties : members);
         }
+        putLast(passed, key, parties);
     }
 
     /** A member that passed this barrier the last time, and has left. */
     Optional<MemberId> lostParty(String barrier, int parties) {
-        return firstGone(passed.getOrDefault(key(barrier, parties), List.of()));
+        var key = Map.entry(barrier, parties);
+        return firstGone(passed.getOrDefault(key, List.of())).filter(member -> !hasRejectedAll(key));
     }
 
-    /** If the parties of this barrier are unknown: a member that has left since a caller was last told of a loss. */
+    /** If the parties of this barrier are unknown: a member that has left, and may be one of them. */
     Optional<MemberId> possiblyLostParty(String barrier, int parties) {
-        return Optional.ofNullable(unreported.get()).filter(member -> !passed.containsKey(key(barrier, parties)));
+        var key = Map.entry(barrier, parties);
+        return Optional.ofNullable(departed.get())
+                .filter(member -> !passed.containsKey(key) && !hasRejectedAll(key) && !isForSurvivors(parties));
     }
 
-    /** A caller was told of a loss. After one report for each party of this node, the barrier's parties are unknown again. */
+    /** A caller was told of a loss. */
     void reported(String barrier, int parties, String node) {
-        unreported.set(null);
-        passed.computeIfPresent(key(barrier, parties), (key, members) -> {
-            List<MemberId> own = members.stream()
-                    .filter(member -> member.name().equals(node))
-                    .toList();
-            members.remove(own.get(0));
-            return own.size() > 1 ? members : null;
-        });
+        var key = Map.entry(barrier, parties);
+        int left = rejected.computeIfAbsent(key, absent -> ownParties(key, node));
+        putLast(rejected, key, left - 1);
+    }
+
+    private boolean hasRejectedAll(Map.Entry<String, Integer> key) {
+        return rejected.getOrDefault(key, 1) <= 0;
+    }
+
+    /** Whether the callers know of the loss, and continue with fewer parties. */
+    private boolean isForSurvivors(int parties) {
+        return !rejected.isEmpty() && rejected.keySet().stream().allMatch(key -> parties < key.getValue());
+    }
+
+    /** A new barrier is assumed to have as many parties at this node as the last one of its size. */
+    private int ownParties(Map.Entry<String, Integer> key, String node) {
+        List<MemberId> similar = passed.values().stream()
+                .filter(members -> members.size() == key.getValue())
+                .reduce(List.of(), (older, newer) -> newer);
+        return (int) passed.getOrDefault(key, similar).stream()
+                .filter(member -> member.name().equals(node))
+                .count();
     }
 
     private Optional<MemberId> firstGone(List<MemberId> members) {
@@ -81,7 +111,11 @@ final class KnownParties {
                 .findFirst();
     }
 
-    private static String key(String barrier, int parties) {
-        return barrier + "/" + parties;
+    private static <K, V> void putLast(Map<K, V> barriers, K key, V value) {
+        barriers.remove(key);
+        barriers.put(key, value);
+        if (barriers.size() > MAX_BARRIERS) {
+            barriers.remove(barriers.keySet().iterator().next());
+        }
     }
 }

@@ -147,9 +147,69 @@ class LostPartiesTest {
         assertRejected(waiting);
     }
 
+    @Test
+    void a_rejection_at_one_barrier_does_not_hide_the_loss_from_a_new_one() {
+        assertPassed(arrive(0, 1, 2));
+        cluster.crash(2);
+        assertRejected(arrive(0, 1));
+        var other = arrive("other", 0, 1);
+        cluster.tick(GRACE);
+
+        assertRejected(other);
+    }
+
+    @Test
+    void each_party_of_one_member_is_rejected_if_every_step_has_a_new_name() {
+        assertPassed(arrive("step1", 0, 0, 2));
+        cluster.crash(2);
+        for (int party = 0; party < 2; party++) {
+            var waiting = arrive("step2", 0);
+            cluster.tick(GRACE);
+            assertRejected(waiting);
+        }
+
+        assertPassesSlowly("step2", 0, 0, 2);
+    }
+
+    @Test
+    void a_replacement_that_has_passed_one_barrier_is_awaited_at_the_others() {
+        assertPassed(arrive("read", 0, 1, 2));
+        assertPassed(arrive("write", 0, 1, 2));
+        cluster.crash(2);
+        assertRejected(arrive("read", 0, 1));
+
+        assertPassesSlowly("read", 0, 1, 2);
+        assertPassesSlowly("write", 0, 1, 2);
+        assertPassesSlowly("new", 0, 1, 2);
+    }
+
+    @Test
+    void the_survivors_continue_with_fewer_parties() {
+        assertPassed(arrive(0, 1, 2));
+        cluster.crash(2);
+        assertRejected(arrive(0, 1));
+        var first = Outcome.of(cluster.at(0).awaitBarrier("fewer", 2));
+        cluster.settle();
+        cluster.tick(2 * GRACE);
+
+        assertPassed(List.of(first, Outcome.of(cluster.at(1).awaitBarrier("fewer", 2))));
+    }
+
+    private void assertPassesSlowly(String barrier, int first, int second, int late) {
+        var waiting = arrive(barrier, first, second);
+        cluster.tick(2 * GRACE);
+        var last = arrive(barrier, late);
+        assertPassed(waiting);
+        assertPassed(last);
+    }
+
     private List<CompletableFuture<Outcome<BarrierResult>>> arrive(int... nodes) {
+        return arrive("b", nodes);
+    }
+
+    private List<CompletableFuture<Outcome<BarrierResult>>> arrive(String barrier, int... nodes) {
         var parties = IntStream.of(nodes)
-                .mapToObj(node -> Outcome.of(cluster.at(node).awaitBarrier("b", 3)))
+                .mapToObj(node -> Outcome.of(cluster.at(node).awaitBarrier(barrier, 3)))
                 .toList();
         cluster.settle();
         return parties;
