@@ -138,10 +138,12 @@ final class HandlerRegistry {
     /** Executes an inline change. The submitter gets the result, or the reason for the failure. */
     InlineChangeCodec.Done inline(ChangeExecution execution) {
         HandlerSlot slot = slot(execution.type());
+        CommittedChange change = new CommittedChange(copy(execution), Optional.empty());
         if (slot.handler().orElse(null) instanceof InlineHandler handler) {
+            slot.keep(change);
             return run(handler, execution);
         }
-        commit(ChangeScope.whole(execution.type()), new CommittedChange(copy(execution), Optional.empty()));
+        commit(ChangeScope.whole(execution.type()), change);
         return new InlineChangeCodec.Done(
                 false, InlineChangeCodec.text("no inline handler for type '" + execution.type() + "' yet"));
     }
@@ -175,13 +177,15 @@ final class HandlerRegistry {
         });
     }
 
-    /** Lets the handler commit a change, or keeps it for a later handler. */
+    /** Lets the handler commit a change, and keeps it for a later handler. */
     void commit(ChangeScope scope, CommittedChange change) {
         HandlerSlot slot = slot(scope.type());
         RegisteredHandler registered = slot.registered().orElse(null);
+        slot.keep(change);
         if (registered == null) {
-            slot.keep(change);
-        } else if (registered.handler() instanceof InlineHandler) {
+            return;
+        }
+        if (registered.handler() instanceof InlineHandler) {
             deliver(registered, change);
         } else {
             post(scope, scope.type(), () -> deliver(registered, change));
@@ -305,12 +309,14 @@ final class HandlerRegistry {
         slot.attach(registered);
         // A handler that has served before has to forget its state, even if the group has none for it.
         boolean again = registered.used().getAndSet(true);
-        Optional<CompletableFuture<byte[]>> state = kept.state()
-                .or(() -> again ? Optional.of(CompletableFuture.completedFuture(new byte[0])) : kept.state());
+        Optional<CompletableFuture<byte[]>> empty = again || kept.fallback().isPresent()
+                ? Optional.of(CompletableFuture.completedFuture(new byte[0]))
+                : Optional.empty();
         // One step, because the backlog may be much longer than the limit of steps.
         Runnable catchUp = () -> {
-            guard(type, () -> restore(handler, state));
-            kept.backlog().stream()
+            SavedHandlerState usable = kept.usable();
+            guard(type, () -> restore(handler, usable.state().or(() -> empty)));
+            usable.backlog().stream()
                     .takeWhile(change -> !isDiscarded())
                     .forEach(change -> guard(type, () -> deliver(registered, change)));
         };

@@ -6,15 +6,20 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.control.Handler;
 
-/**
- * The state of one change type at this member. It is either in a handler, or kept as an earlier state and the changes since then. Confined to the
- * group's thread.
- */
+/** The state of one change type at this member, and its handler if it has one. Confined to the group's thread. */
 final class HandlerSlot {
 
     private Optional<RegisteredHandler> registered = Optional.empty();
+
+    /** The last checkpoint, or the state that this member has joined with. It is kept beside a handler, which may fail to hand over. */
     private Optional<CompletableFuture<byte[]>> state = Optional.empty();
-    private List<CommittedChange> backlog = new ArrayList<>();
+
+    private final List<CommittedChange> backlog = new ArrayList<>();
+
+    /** The last snapshot of a closed handler. With it, the next one need not repeat the first {@link #handedOver} changes. */
+    private Optional<CompletableFuture<byte[]>> handover = Optional.empty();
+
+    private int handedOver;
 
     /** A slot without a handler, state or backlog. */
     static HandlerSlot empty() {
@@ -25,7 +30,7 @@ final class HandlerSlot {
     static HandlerSlot of(SavedHandlerState saved) {
         HandlerSlot slot = new HandlerSlot();
         slot.state = saved.state();
-        slot.backlog = new ArrayList<>(saved.backlog());
+        slot.backlog.addAll(saved.backlog());
         return slot;
     }
 
@@ -39,26 +44,29 @@ final class HandlerSlot {
 
     /** True if there is nothing to save. */
     boolean isBare() {
-        return registered.isEmpty() && state.isEmpty() && backlog.isEmpty();
+        return registered.isEmpty() && state.isEmpty() && backlog.isEmpty() && handover.isEmpty();
     }
 
     /** Attaches a handler. The caller brings it up to date with what {@link #kept} returned before. */
     void attach(RegisteredHandler handler) {
         registered = Optional.of(handler);
-        state = Optional.empty();
-        backlog = new ArrayList<>();
+        handover = Optional.empty();
     }
 
     /** Detaches the handler. The future completes with the handler's state. */
     void detach(CompletableFuture<byte[]> saved) {
         registered = Optional.empty();
-        state = Optional.of(saved);
-        backlog = new ArrayList<>();
+        handover = Optional.of(saved);
+        handedOver = backlog.size();
     }
 
     /** State and backlog while there is no handler. */
     SavedHandlerState kept(String type) {
-        return new SavedHandlerState(type, state, backlog);
+        SavedHandlerState logged = new SavedHandlerState(type, state, backlog);
+        return handover.isEmpty()
+                ? logged
+                : new SavedHandlerState(
+                        type, handover, backlog.subList(handedOver, backlog.size()), Optional.of(logged));
     }
 
     void keep(CommittedChange committed) {
@@ -76,9 +84,11 @@ final class HandlerSlot {
         while (bytes < laterBytes && first > 0) {
             bytes += backlog.get(--first).sizeBytes();
         }
-        if (registered.isEmpty() && bytes == laterBytes) {
+        if (bytes == laterBytes) {
             state = Optional.of(CompletableFuture.completedFuture(checkpoint));
-            backlog = new ArrayList<>(backlog.subList(first, backlog.size()));
+            backlog.subList(0, first).clear();
+            handedOver = Math.max(0, handedOver - first);
+            handover = handover.filter(newer -> handedOver > 0);
         }
     }
 }

@@ -10,10 +10,26 @@ import java.util.concurrent.CompletableFuture;
  * @param state the handler's snapshot; steps of the handler that were decided before that index may have to run first. Empty
  *     if there never was a handler.
  * @param backlog changes that were committed since, oldest first
+ * @param fallback an older state with a longer backlog, in case a closed handler can't return its snapshot
  */
-record SavedHandlerState(String type, Optional<CompletableFuture<byte[]>> state, List<CommittedChange> backlog) {
+record SavedHandlerState(
+        String type,
+        Optional<CompletableFuture<byte[]>> state,
+        List<CommittedChange> backlog,
+        Optional<SavedHandlerState> fallback) {
 
     SavedHandlerState {
         backlog = List.copyOf(backlog);
+    }
+
+    SavedHandlerState(String type, Optional<CompletableFuture<byte[]>> state, List<CommittedChange> backlog) {
+        this(type, state, backlog, Optional.empty());
+    }
+
+    /** The fallback if the snapshot has failed, else this. */
+    SavedHandlerState usable() {
+        return state.filter(CompletableFuture::isCompletedExceptionally)
+                .flatMap(failed -> fallback)
+                .orElse(this);
     }
 }

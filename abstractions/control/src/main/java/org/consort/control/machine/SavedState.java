@@ -56,7 +56,8 @@ record SavedState(
         FORMAT.write(stream, out -> {
             out.putSection(core());
             out.fields().putInt(types.size());
-            for (SavedHandlerState type : types) {
+            for (SavedHandlerState saved : types) {
+                SavedHandlerState type = awaitUsable(saved);
                 out.putSection(describe(type));
                 if (type.state().isPresent()) {
                     out.putBytes(await(type.type(), type.state().get()));
@@ -163,6 +164,17 @@ record SavedState(
             backlog.add(CommittedChange.read(in.getSection(Limits.STATE_BYTES)));
         }
         return new SavedHandlerState(name, state, backlog);
+    }
+
+    private static SavedHandlerState awaitUsable(SavedHandlerState saved) throws IOException {
+        try {
+            if (saved.state().isPresent()) {
+                await(saved.type(), saved.state().get());
+            }
+            return saved;
+        } catch (IOException e) {
+            return saved.fallback().orElseThrow(() -> e);
+        }
     }
 
     private static byte[] await(String type, CompletableFuture<byte[]> state) throws IOException {

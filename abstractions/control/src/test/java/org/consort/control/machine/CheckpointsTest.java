@@ -33,6 +33,24 @@ class CheckpointsTest {
         assertSurvives(type);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {Recorder.LOOSE, Recorder.LINES})
+    void the_state_outlives_a_handler_whose_last_snapshot_fails(String type) {
+        for (int changes : List.of(1, 50)) {
+            commit(a, type, changes);
+            a.handler(type).snapshotFails = true;
+            a.handler(type).registration.close();
+            log.settle();
+            TestMember joiner = log.join("d" + changes, a);
+            Recorder.register(a, type);
+            Recorder.register(joiner, type);
+            log.settle();
+
+            assertEquals(committed, a.handler(type).committed);
+            assertEquals(committed, joiner.handler(type).committed);
+        }
+    }
+
     @Test
     void changes_are_refused_with_the_reason_until_a_checkpoint_succeeds() {
         a.handler(Recorder.LINES).snapshotFails = true;
