@@ -592,7 +592,7 @@ paths:
                         table: { type: string, description: "Locks: the table of the key or range" }
                         holders: { type: array, items: { type: string }, description: "Locks: the member of each granted request" }
                         waiters: { type: array, items: { type: string }, description: "Locks: the member of each waiting request, the oldest first" }
-                        size: { type: integer, description: "Maps: the entries. Queues: the items that are not acknowledged. Agreements: the entries of a MaxMap" }
+                        size: { type: integer, description: "Maps: the entries. Queues: the items that are not acknowledged. Agreements: the entries of a max-map" }
                         bytes: { type: integer, description: "Maps: the size that counts towards the quota. Regions: the size" }
                         role: { type: string, description: "Voters: as in getVoters" }
                         state: { type: string, description: "Voters: as in getVoters. Standby: starting, active, stopping or down. Agreements: empty, converging or settled" }
@@ -609,7 +609,7 @@ paths:
                         bundles: { type: integer, description: "Features: the number of bundles" }
                         members: { type: array, items: { type: string }, description: "Features: the members that run it" }
                         allocatedBytes: { type: integer, description: "Regions: the memory in use at this member" }
-                        kind: { type: string, description: "Agreements: MaxMap, Midpoint, Average, or the name of a custom function" }
+                        kind: { type: string, description: "Agreements: max-map, midpoint, average, or the name of a custom function" }
                         value: { type: number, description: "Agreements on a number: the current value, if there is one" }
         default: { $ref: "#/components/responses/Problem" }
   /v1/groups/{group}/locks:

@@ -126,9 +126,9 @@ class ConsolePageTest {
         node.showList("agreements", """
                 {"name": "clock", "kind": "<b>median</b>", "state": "empty", "detail": ""}
                 """, """
-                {"name": "load", "kind": "Average", "state": "converging", "value": 0.30000000000000004, "detail": ""}
+                {"name": "load", "kind": "average", "state": "converging", "value": 0.30000000000000004, "detail": ""}
                 """, """
-                {"name": "positions", "kind": "MaxMap", "state": "settled", "size": 1200, "detail": ""}
+                {"name": "positions", "kind": "max-map", "state": "settled", "size": 1200, "detail": ""}
                 """);
         open(CannedNode.pulse("ring", THREE));
 

@@ -34,6 +34,7 @@ import org.consort.database.TableInfo;
 import org.consort.equilibrium.AgreementInfo;
 import org.consort.equilibrium.CustomKind;
 import org.consort.equilibrium.Equilibrium;
+import org.consort.equilibrium.MaxMap;
 import org.consort.feature.FeatureDefinition;
 import org.consort.feature.Features;
 import org.consort.feature.MemberStatus;
@@ -293,7 +294,9 @@ public final class Inventory {
                 "kind",
                 info.kind() instanceof CustomKind custom
                         ? custom.function()
-                        : info.kind().getClass().getSimpleName());
+                        : info.kind() instanceof MaxMap
+                                ? "max-map"
+                                : info.kind().getClass().getSimpleName().toLowerCase(Locale.ROOT));
         info.status().ifPresent(status -> {
             facts.put("state", status.isSettled() ? "settled" : "converging");
             if (status.value() instanceof Map<?, ?> map) {

@@ -142,9 +142,9 @@ class InventoryTest {
 
         await(
                 "agreements",
-                "[{name=clock, detail=, kind=Midpoint, state=empty},"
-                        + " {name=load, detail=, kind=Average, state=settled, value=0.5},"
-                        + " {name=read, detail=, kind=MaxMap, size=2, state=settled}]");
+                "[{name=clock, detail=, kind=midpoint, state=empty},"
+                        + " {name=load, detail=, kind=average, state=settled, value=0.5},"
+                        + " {name=read, detail=, kind=max-map, size=2, state=settled}]");
     }
 
     @Test
