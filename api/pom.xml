@@ -26,6 +26,11 @@
       <artifactId>org.osgi.annotation.bundle</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>org.osgi</groupId>
+      <artifactId>osgi.core</artifactId>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -51,7 +56,7 @@
           <doclint>all,-missing</doclint>
           <failOnWarnings>true</failOnWarnings>
           <notimestamp>true</notimestamp>
-          <excludePackageNames>org.consort.spi:org.consort.spi.*:org.consort.internal</excludePackageNames>
+          <excludePackageNames>org.consort.spi:org.consort.spi.*:org.consort.internal:org.consort.internal.*</excludePackageNames>
         </configuration>
         <executions>
           <execution>

@@ -9,6 +9,7 @@ module org.consort.api {
     exports org.consort.equilibrium;
     exports org.consort.feature;
     exports org.consort.internal;
+    exports org.consort.internal.osgi;
     exports org.consort.memory;
     exports org.consort.scheduler;
     exports org.consort.service;

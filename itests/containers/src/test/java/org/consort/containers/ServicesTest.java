@@ -88,6 +88,18 @@ class ServicesTest extends ContainerFixture {
     }
 
     @Test
+    void proxies_and_models_stay_when_the_api_bundle_restarts() throws Exception {
+        EmbeddedContainer container = embed(singleHome(), Jars.serviceProvider(folder));
+        container.awaitService(Jars.LOAD + ".CashRegister", "(service.imported=true)");
+
+        container.bundle("consort-api").stop();
+        container.bundle("consort-api").start();
+
+        container.awaitService(Jars.LOAD + ".CashRegister", "(service.imported=true)");
+        container.awaitService("org.consort.control.Control", "(consort.group=test)");
+    }
+
+    @Test
     void commands_are_registered_under_the_scope_consort() throws Exception {
         EmbeddedContainer container = embed(TestHome.make(folder, "a").get(0));
 

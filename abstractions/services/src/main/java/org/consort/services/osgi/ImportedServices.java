@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consort.Registration;
+import org.consort.internal.osgi.ExtenderFactory;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceSpec;
 import org.consort.service.Services;
@@ -14,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
-import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceFactory;
 import org.osgi.framework.ServiceRegistration;
 
@@ -40,24 +40,11 @@ final class ImportedServices {
     private final Registration watch;
 
     ImportedServices(BundleContext bundles, String group, Services services) {
-        this.bundles = asExtender(bundles);
+        this.bundles = bundles;
         this.framework = bundles.getProperty(Constants.FRAMEWORK_UUID);
         this.group = group;
         this.services = services;
         this.watch = services.watch(this::changed);
-    }
-
-    /**
-     * The bundle context that registers the proxies: that of the API's bundle if it is running, or else this bundle's own.
-     *
-     * <p>For each service factory, the framework asks the bundle that registered it for the interface, and hides the service from bundles that see
-     * another class of that name, or if the registering bundle has none. It does not check this if the factory's class is from another bundle than
-     * the one that registers it: then it takes that one for an extender.
-     */
-    private static BundleContext asExtender(BundleContext own) {
-        Bundle api = FrameworkUtil.getBundle(Services.class);
-        BundleContext context = api == null ? null : api.getBundleContext();
-        return context == null ? own : context;
     }
 
     private void changed(Map<String, ServiceInfo> list) {
@@ -98,7 +85,9 @@ final class ImportedServices {
         ServiceRegistration<?> registration;
         if (last == null) {
             registration = bundles.registerService(
-                    info.interfaces().toArray(String[]::new), new Factory(services, info), properties);
+                    info.interfaces().toArray(String[]::new),
+                    new ExtenderFactory(new Factory(services, info)),
+                    properties);
         } else {
             registration = last.registration();
             registration.setProperties(properties);

@@ -1,6 +1,5 @@
 package org.consort.host.osgi;
 
-import java.lang.reflect.Proxy;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +9,7 @@ import java.util.function.UnaryOperator;
 import org.consort.Group;
 import org.consort.host.ConsortNode;
 import org.consort.host.GroupClient;
+import org.consort.internal.osgi.ExtenderFactory;
 import org.consort.spi.Blocking;
 import org.consort.spi.ThreadRole;
 import org.osgi.framework.Bundle;
@@ -50,22 +50,9 @@ final class BundleClients {
         };
     }
 
-    /**
-     * Returns the service of a model. The framework hides a service from everybody if its factory can't load its type, and the host does not import
-     * the models' packages. So this factory has a class loader that knows the type.
-     */
-    Object model(Group group, Class<?> type) {
-        ServiceFactory<Object> factory = service(facade -> facade.apply(group).get(type));
-        ClassLoader loader = new ClassLoader(ServiceFactory.class.getClassLoader()) {
-            @Override
-            protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-                return name.equals(type.getName()) ? type : super.loadClass(name, resolve);
-            }
-        };
-        return Proxy.newProxyInstance(
-                loader,
-                new Class<?>[] {ServiceFactory.class},
-                (self, method, arguments) -> method.invoke(factory, arguments));
+    /** Returns the service of a model, whose package the host does not import. */
+    ServiceFactory<Object> model(Group group, Class<?> type) {
+        return new ExtenderFactory(service(facade -> facade.apply(group).get(type)));
     }
 
     /** The node is about to leave this group. That ends the holds of all bundles, within one grace period. */
