@@ -73,6 +73,7 @@
 -noextraheaders: true
 -reproducible: true
 Import-Package: !org.jspecify.*, com.sun.management;resolution:=optional, jdk.jfr;resolution:=optional, org.osgi.service.metatype;resolution:=optional, *
+DynamicImport-Package: org.osgi.service.metatype;version="[1.4,2)"
 Provide-Capability: osgi.service;objectClass:List<String>="org.consort.Group,org.consort.Node";effective:=active
 ]]></bnd>
         </configuration>

@@ -40,7 +40,7 @@ public interface ModelFactory {
 
     /**
      * Creates the model of one group at this node. Called once during {@link org.consort.Node#join}, which throws the exceptions of this method,
-     * or when the model is installed later.
+     * or when the model is installed later. A container also calls it to check changed settings, and drops the result. So it must start nothing.
      *
      * @param settings the model's own settings, without the prefix {@code NAME.}
      * @param group the API object of the group; must not be called yet

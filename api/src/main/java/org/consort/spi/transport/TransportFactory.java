@@ -12,6 +12,13 @@ public interface TransportFactory {
     String type();
 
     /**
+     * Checks settings without opening anything. A container calls this before it closes the transport that they replace.
+     *
+     * @throws IllegalArgumentException for an unknown or invalid setting
+     */
+    default void validate(Settings settings) {}
+
+    /**
      * Opens the transport on this node. It binds only the address that the settings name.
      *
      * @throws IllegalArgumentException for an unknown or invalid setting

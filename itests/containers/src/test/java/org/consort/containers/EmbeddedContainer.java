@@ -3,9 +3,13 @@ package org.consort.containers;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.Reader;
+import java.lang.reflect.InvocationTargetException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -159,6 +163,32 @@ final class EmbeddedContainer implements AutoCloseable {
         var found = problems.getClass().getDeclaredMethod("found");
         found.setAccessible(true);
         return found.invoke(problems).toString();
+    }
+
+    /** Runs a line in Gogo, and returns its output, followed by its failure. */
+    String shell(String line) throws Exception {
+        String gogo = "org.apache.felix.service.command.";
+        Object processor = framework
+                .getBundleContext()
+                .getService(find(gogo + "CommandProcessor", "").iterator().next());
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try (AutoCloseable session = (AutoCloseable) processor
+                .getClass()
+                .getMethod("createSession", InputStream.class, OutputStream.class, OutputStream.class)
+                .invoke(processor, InputStream.nullInputStream(), out, out)) {
+            session.getClass().getMethod("execute", CharSequence.class).invoke(session, line);
+            return out.toString(StandardCharsets.UTF_8);
+        } catch (InvocationTargetException e) {
+            return out.toString(StandardCharsets.UTF_8) + e.getCause();
+        }
+    }
+
+    /** Waits until the output of a line contains a text. */
+    void awaitOutput(String line, String text) {
+        assertDoesNotThrow(() -> Await.until(
+                "'" + line + "' prints " + text + " at " + home.name(),
+                () -> shell(line).contains(text),
+                () -> assertDoesNotThrow(() -> shell(line))));
     }
 
     /** What the container logged. */

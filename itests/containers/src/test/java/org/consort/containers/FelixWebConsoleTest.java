@@ -11,7 +11,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Base64;
 import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
@@ -49,12 +48,11 @@ class FelixWebConsoleTest extends ContainerFixture {
             browser.click(".ui-dialog-buttonset button", "Save");
 
             for (TestHome home : homes) {
-                Path file = home.folder().resolve(GROUP);
                 Await.until(
                         home.name() + " shows the quorum",
-                        () -> Files.readString(file).contains("protocol = quorum"),
+                        () -> home.run("shell", "stack show").output().contains("quorum"),
                         home::log);
-                assertFalse(home.log().contains("joined again"), home.log());
+                assertFalse(home.log().contains("leaves to rejoin"), home.log());
             }
             assertTrue(Files.readString(homes.get(0).folder().resolve(GROUP)).contains("heartbeat.ms = 150"));
             browser.open("http://" + address + "consort");

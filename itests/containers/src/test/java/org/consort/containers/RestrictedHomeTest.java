@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import org.consort.processes.Await;
 import org.consort.processes.Program;
 import org.consort.processes.Program.Result;
 import org.junit.jupiter.api.AfterEach;
@@ -86,8 +87,8 @@ class RestrictedHomeTest {
 
         consort("stack set quorum").expect(0);
 
-        consort("status").expect(2).prints("can't be written").prints("the group runs on 'quorum'");
-        consort("doctor").expect(1).prints("give the container's user write access to etc/");
+        Await.until("the notice", () -> consort("status").output().contains("the group runs on \"quorum over tcp\""));
+        consort("status").expect(0);
     }
 
     @Test

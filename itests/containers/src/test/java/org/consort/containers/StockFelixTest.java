@@ -59,8 +59,6 @@ class StockFelixTest {
         type("consort:stack set main quorum storage=durable --transport aeron");
         type("consort:db put stock chairs twelve; echo written");
         Await.until("the row is written", () -> log().contains("written\n"), this::log);
-        Path file = folder.resolve("load/org.consort.group-main.cfg");
-        Await.until("the stack is in the file", () -> Files.readString(file).contains("transport = aeron"), this::log);
         assertFalse(log().contains("ERROR"), this::log);
         stop();
 

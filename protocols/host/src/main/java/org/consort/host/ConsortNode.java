@@ -18,6 +18,7 @@ import org.consort.MemberId;
 import org.consort.Node;
 import org.consort.NodeSettings;
 import org.consort.ProtocolStack;
+import org.consort.VersionLevel;
 import org.consort.View;
 import org.consort.host.context.GroupContext;
 import org.consort.host.context.GroupContext.GroupExecutors;
@@ -37,6 +38,7 @@ import org.consort.host.runtime.Callbacks;
 import org.consort.host.runtime.Environment;
 import org.consort.host.runtime.JvmEnvironment;
 import org.consort.host.security.GroupSecurity;
+import org.consort.host.wire.ModuleVersion;
 import org.consort.spi.Settings;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -117,12 +119,22 @@ public final class ConsortNode implements Node {
     }
 
     /**
-     * Checks settings as {@link #join} does, without joining. Models check their own settings only when they are created.
+     * Checks new settings for a group as {@link #join} does, without joining.
      *
-     * @throws IllegalArgumentException if they are invalid, or name a module that is not installed
+     * @throws IllegalArgumentException if they are invalid, name a module that is not installed, or omit a model of the group
      */
-    public void validate(GroupSettings group) {
-        var unused = request(group);
+    public void validate(GroupSettings next, Group group) {
+        Request request = request(next);
+        Settings all = new Settings("group " + next.name(), next.settings());
+        request.models().forEach(model -> model.create(all.under(model.name()), group));
+        for (VersionLevel used : group.status().versions()) {
+            if (used.level() != VersionLevel.NONE
+                    && !used.module().equals(ModuleVersion.HOST.name())
+                    && request.models().stream().noneMatch(model -> model.name().equals(used.module()))) {
+                throw new IllegalArgumentException("group " + next.name() + " has the model '" + used.module()
+                        + "': it must be installed, and listed in 'abstractions'");
+            }
+        }
     }
 
     private Request request(GroupSettings group, ModelFactory... own) {

@@ -8,6 +8,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.metatype.annotations.Designate;
 
 /**
@@ -37,6 +38,12 @@ public final class AeronComponent {
     @Activate
     public AeronComponent(BundleContext context, Map<String, Object> properties) {
         service = new TransportService(context, new AeronTransportFactory(), properties);
+    }
+
+    /** Applies a changed configuration, if it is valid. */
+    @Modified
+    public void modified(Map<String, Object> properties) {
+        service.update(properties);
     }
 
     /** Unregisters it and closes it, with goodbyes. */

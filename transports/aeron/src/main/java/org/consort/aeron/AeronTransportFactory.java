@@ -17,6 +17,11 @@ public final class AeronTransportFactory implements TransportFactory {
     }
 
     @Override
+    public void validate(Settings settings) {
+        var unused = AeronSettings.read(settings);
+    }
+
+    @Override
     public Transport open(Settings settings) {
         AeronSettings read = AeronSettings.read(settings);
         try {

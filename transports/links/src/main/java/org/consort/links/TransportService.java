@@ -1,63 +1,217 @@
 package org.consort.links;
 
-import java.util.Dictionary;
-import java.util.Hashtable;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.consort.Group;
+import org.consort.internal.osgi.ComponentStatus;
+import org.consort.internal.osgi.ManagedConfiguration;
 import org.consort.spi.Settings;
 import org.consort.spi.transport.Transport;
 import org.consort.spi.transport.TransportFactory;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * An open transport that is registered as a service of the container, from construction until it is closed. The service
- * properties contain its name and its address.
+ * Keeps the transport of one configuration open, and registered as a service whose properties contain its name and its address. If a version of the
+ * configuration is invalid, or its transport can't open, the previous one keeps running, and {@code status} reports why. Thread-safe.
  */
 public final class TransportService implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TransportService.class);
 
     /** The setting for the name by which groups refer to the transport. The default is its type. */
     private static final String NAME = "name";
 
+    private static final String NAME_PROPERTY = "consort.transport.name";
     private static final List<String> ZERO_IS_UNSET = List.of("loops", "handshake.ms");
 
-    private final Transport transport;
-    private final ServiceRegistration<Transport> registration;
+    private record Version(String name, Map<String, String> settings) {
+        boolean maySharePortWith(Version other) {
+            String port = settings.getOrDefault("port", "0");
+            String otherPort = other.settings.getOrDefault("port", "0");
+            return port.equals(otherPort) || port.equals("0") || otherPort.equals("0");
+        }
+    }
+
+    private record Running(Version version, Transport transport, ServiceRegistration<Transport> service) {}
 
     /**
-     * Opens the transport and registers it.
+     * A version that has failed in the place of the running one. Each such attempt pauses the groups, so later ones leave the running transport open.
      *
-     * @param properties of the component that configures it
+     * @param isExposed whether it has opened, but would have exposed a group
+     */
+    private record Failure(Version version, RuntimeException cause, boolean isExposed) {}
+
+    private final BundleContext context;
+    private final TransportFactory factory;
+    private final ManagedConfiguration configuration;
+    private Optional<Running> running = Optional.empty();
+    private Optional<Failure> failure = Optional.empty();
+
+    /**
+     * Opens the transport and registers it, or reports why it can't. Call it when the component is activated.
+     *
+     * @param properties those of the component
      */
     public TransportService(BundleContext context, TransportFactory factory, Map<String, Object> properties) {
-        Map<String, String> settings = settings(properties);
-        String named = settings.remove(NAME);
-        transport = factory.open(new Settings("transport " + factory.type(), settings));
-        Dictionary<String, Object> serviceProperties = new Hashtable<>();
-        serviceProperties.put("consort.transport", transport.type());
-        serviceProperties.put("consort.transport.name", named == null ? transport.type() : named);
-        serviceProperties.put("consort.address", transport.address());
-        registration = context.registerService(Transport.class, transport, serviceProperties);
+        this.context = context;
+        this.factory = factory;
+        configuration = new ManagedConfiguration(context, properties, this::apply, TransportService::log);
+        configuration.apply();
     }
 
-    /** Unregisters it and closes it, with goodbyes. */
+    /** Replaces the transport if its settings have changed. Call it from the component's {@code @Modified} method. */
+    public void update(Map<String, Object> properties) {
+        configuration.update(properties);
+    }
+
+    /** Unregisters the transport and closes it, with goodbyes. */
     @Override
     public void close() {
-        registration.unregister();
-        transport.close();
+        configuration.close();
+        stop();
     }
 
-    /** The settings without the container's properties, as text. An empty value counts as not set, as does 0 where it has no meaning. */
-    static Map<String, String> settings(Map<String, Object> properties) {
-        Map<String, String> settings = new LinkedHashMap<>();
-        properties.forEach((name, value) -> {
-            String text = String.valueOf(value).trim();
-            boolean unset = text.isEmpty() || ZERO_IS_UNSET.contains(name) && text.equals("0");
-            if (!Settings.isContainerKey(name) && !unset) {
-                settings.put(name, text);
-            }
+    private Optional<String> apply(Map<String, String> given) {
+        Map<String, String> settings = withoutUnset(given);
+        String name = Optional.ofNullable(settings.remove(NAME)).orElse(factory.type());
+        Version next = new Version(name, settings);
+        Optional<Version> previous = running.map(Running::version);
+        failure = failure.filter(last -> last.version.equals(next)
+                && (!last.isExposed || unprotectedGroup(name).isPresent()));
+        if (previous.equals(Optional.of(next))) {
+            return Optional.empty();
+        }
+        if (previous.isPresent() && given.isEmpty()) {
+            throw new IllegalArgumentException("it is empty, and may be half written: set at least 'port'");
+        }
+        validate(next);
+        if (failure.isEmpty() && previous.filter(next::maySharePortWith).isPresent()) {
+            replace(previous.orElseThrow(), next);
+        } else {
+            Transport opened = openBeside(next);
+            stop();
+            register(next, opened);
+        }
+        return Optional.empty();
+    }
+
+    private void validate(Version next) {
+        factory.validate(settings(next));
+        running.filter(own -> !own.version.name.equals(next.name))
+                .flatMap(own -> find(Group.class, NAME_PROPERTY, own.version.name))
+                .ifPresent(group -> {
+                    throw new IllegalArgumentException(
+                            "the transport can't be renamed while group '" + group.getProperty("consort.group")
+                                    + "' uses it: configure a second one, and move the group to that");
+                });
+        if (running.filter(own -> own.version.name.equals(next.name)).isEmpty()
+                && find(Transport.class, NAME_PROPERTY, next.name).isPresent()) {
+            throw new IllegalArgumentException(
+                    "another transport has the name '" + next.name + "': set 'name' to a different one");
+        }
+    }
+
+    /** The previous transport has to release its port first. */
+    private void replace(Version previous, Version next) {
+        stop();
+        try {
+            register(next, open(next));
+        } catch (RuntimeException e) {
+            failure = failure.or(() -> Optional.of(new Failure(next, e, false)));
+            register(previous, open(previous));
+            throw e;
+        }
+    }
+
+    private Transport openBeside(Version next) {
+        if (failure.filter(Failure::isExposed).isPresent()) {
+            throw failure.get().cause;
+        }
+        try {
+            return open(next);
+        } catch (RuntimeException e) {
+            // This attempt may only have met the running transport.
+            throw failure.map(Failure::cause).orElse(e);
+        }
+    }
+
+    private Transport open(Version version) {
+        Transport transport = factory.open(settings(version));
+        Optional<Object> group = unprotectedGroup(version.name);
+        if (transport.isExposed() && group.isPresent()) {
+            transport.close();
+            RuntimeException refusal = new IllegalArgumentException("other machines could reach group '" + group.get()
+                    + "', which is not protected: first set 'security' or 'security.unprotected' in the group's"
+                    + " configuration; see docs/operations/security-levels.md");
+            failure = Optional.of(new Failure(version, refusal, true));
+            throw refusal;
+        }
+        return transport;
+    }
+
+    /** A group that would refuse to run on this transport if it were exposed. */
+    private Optional<Object> unprotectedGroup(String transport) {
+        return find(Group.class, "consort.transport.unexposed", transport)
+                .map(group -> group.getProperty("consort.group"));
+    }
+
+    private <T> Optional<ServiceReference<T>> find(Class<T> type, String property, String value) {
+        try {
+            return context.getServiceReferences(type, null).stream()
+                    .filter(service -> value.equals(service.getProperty(property)))
+                    .findFirst();
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalStateException("no filter was given", e);
+        }
+    }
+
+    private void register(Version version, Transport transport) {
+        Map<String, String> properties = Map.of(
+                "consort.transport",
+                transport.type(),
+                NAME_PROPERTY,
+                version.name,
+                "consort.address",
+                transport.address());
+        running = Optional.of(new Running(
+                version,
+                transport,
+                context.registerService(Transport.class, transport, FrameworkUtil.asDictionary(properties))));
+    }
+
+    private void stop() {
+        running.ifPresent(last -> {
+            running = Optional.empty();
+            last.service.unregister();
+            last.transport.close();
         });
+    }
+
+    private Settings settings(Version version) {
+        return new Settings("transport " + factory.type(), version.settings);
+    }
+
+    /** An empty value counts as not set, as does 0 where it has no meaning. */
+    static Map<String, String> withoutUnset(Map<String, String> given) {
+        Map<String, String> settings = new TreeMap<>(given);
+        settings.values().removeIf(String::isEmpty);
+        ZERO_IS_UNSET.forEach(name -> settings.remove(name, "0"));
         return settings;
+    }
+
+    private static void log(ComponentStatus.Report report) {
+        if (report.severity() == ComponentStatus.Severity.ERROR) {
+            LOG.error("CONSORT-T203 {}", report.text());
+        } else {
+            LOG.info("{}", report.text());
+        }
     }
 }

@@ -3,6 +3,7 @@ package org.consort.links;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.Map;
+import org.consort.internal.osgi.ConfigurationVersion;
 import org.junit.jupiter.api.Test;
 
 class TransportServiceTest {
@@ -19,6 +20,9 @@ class TransportServiceTest {
                 "loops", 0,
                 "advertised", "",
                 "crash.evidence", true);
-        assertEquals(Map.of("port", "7801", "crash.evidence", "true"), TransportService.settings(properties));
+        assertEquals(
+                Map.of("port", "7801", "crash.evidence", "true"),
+                TransportService.withoutUnset(
+                        ConfigurationVersion.of(properties).settings()));
     }
 }

@@ -16,6 +16,11 @@ public final class TcpTransportFactory implements TransportFactory {
     }
 
     @Override
+    public void validate(Settings settings) {
+        var unused = TcpSettings.read(settings).tls().map(Tls::new);
+    }
+
+    @Override
     public Transport open(Settings settings) {
         return new TcpTransport(TcpSettings.read(settings));
     }

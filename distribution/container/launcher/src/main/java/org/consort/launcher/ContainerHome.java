@@ -58,6 +58,8 @@ record ContainerHome(Path base, Path folder) {
         settings.put("felix.fileinstall.dir", etc() + "," + folder.resolve("deploy"));
         settings.put("felix.fileinstall.tmpdir", folder.resolve("cache/deploy").toString());
         settings.put("felix.fileinstall.configEncoding", BomCharsetProvider.NAME);
+        // Otherwise, a new bundle that satisfies an optional import restarts the node's components.
+        settings.put("felix.fileinstall.optionalImportRefreshScope", "none");
         // The Felix Web Console has a user 'admin' with a well-known password, unless it waits for this security
         // provider.
         settings.put("felix.webconsole.security.providers", "consort");

@@ -92,7 +92,7 @@ final class ContainerHealth {
                 && seen.stream().noneMatch(group -> group.state() == Group.State.JOINING);
     }
 
-    void print(PrintStream out, boolean json) {
+    void print(PrintStream out, boolean json, List<String> notices) {
         if (json) {
             Map<String, Object> all = new LinkedHashMap<>();
             all.put("running", true);
@@ -100,6 +100,7 @@ final class ContainerHealth {
             all.put("healthy", isGood());
             all.put("groups", seen.stream().map(ContainerHealth::describe).toList());
             all.put("problems", wrong.stream().map(Problems.Problem::text).toList());
+            all.put("notices", notices);
             out.println(new String(Json.write(all), StandardCharsets.UTF_8));
             return;
         }
@@ -117,6 +118,7 @@ final class ContainerHealth {
                                             + ". When all nodes are upgraded")
                             + ", run 'consort versions raise'"));
         }
+        notices.forEach(notice -> out.println("notice: " + notice));
         wrong.forEach(problem -> out.println("problem: " + problem.text()));
     }
 

@@ -115,7 +115,7 @@ public final class GogoCommands {
                         () -> node.featureReader().isPresent())
                 .local(line.has("--local"))
                 .await(line.startupWait(0), out);
-        health.print(out, line.has("--json"));
+        health.print(out, line.has("--json"), problems.notices());
         if (!health.isGood()) {
             throw new CommandException(CommandException.ERROR, "");
         }

@@ -1,28 +1,23 @@
 package org.consort.shell;
 
 import java.io.IOException;
-import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Dictionary;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.consort.Group;
-import org.consort.ProtocolStack;
 import org.consort.commands.AvailableModules;
 import org.consort.internal.NameSuggestions;
-import org.consort.scheduler.Scheduler;
+import org.consort.internal.osgi.ComponentStatus;
+import org.consort.internal.osgi.ComponentStatus.Report;
+import org.consort.internal.osgi.ComponentStatus.Severity;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.InvalidSyntaxException;
@@ -34,12 +29,12 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.osgi.service.component.runtime.dto.ReferenceDTO;
 import org.osgi.service.component.runtime.dto.UnsatisfiedReferenceDTO;
-import org.osgi.service.log.LogReaderService;
 
 /** Finds problems with bundles, components and configurations that keep parts of this container from working. */
 @Component(service = Problems.class, configurationPolicy = ConfigurationPolicy.IGNORE)
@@ -48,12 +43,8 @@ public final class Problems {
     private static final String OURS = "org.consort.";
     private static final String GROUP_PID = "org.consort.group";
     private static final String NODE_PID = "org.consort.node";
-    private static final String SCHEDULER_PID = "org.consort.scheduler";
-
-    /** The property in which Felix File Install keeps where a configuration comes from. */
-    private static final String FILE = "felix.fileinstall.filename";
-
-    private static final long LARGEST_FILE_BYTES = 64 << 10;
+    private static final String CONDITION = "osgi.ds.satisfying.condition.target";
+    private static final String NODE_COMPONENT = "org.consort.host.osgi.NodeComponent";
 
     /** Factory PIDs, which may have several configurations. */
     private static final Pattern MANY = Pattern.compile("org\\.consort\\.(group|scheduler|transport\\.\\w+)");
@@ -62,8 +53,10 @@ public final class Problems {
     private final ServiceComponentRuntime components;
     private final ConfigurationAdmin configurations;
 
-    private final LastErrors errors;
     private final DeployFolder deploy;
+
+    @Reference(policy = ReferencePolicy.DYNAMIC)
+    private final List<ComponentStatus> statuses = new CopyOnWriteArrayList<>();
 
     /** Called by Declarative Services. */
     @Activate
@@ -71,12 +64,10 @@ public final class Problems {
             BundleContext context,
             @Reference ServiceComponentRuntime components,
             @Reference ConfigurationAdmin configurations,
-            @Reference LogReaderService log,
             @Reference DeployFolder deploy) {
         this.context = context;
         this.components = components;
         this.configurations = configurations;
-        this.errors = new LastErrors(log);
         this.deploy = deploy;
     }
 
@@ -101,17 +92,29 @@ public final class Problems {
         }
         List<Problem> found = new ArrayList<>(new ForeignBundles(context).problems());
         Set<String> known = new TreeSet<>();
+        Set<Object> delivered = new HashSet<>();
         for (ComponentDescriptionDTO description : components.getComponentDescriptionDTOs()) {
             if (description.name.startsWith(OURS)
                     || Stream.of(description.serviceInterfaces).anyMatch(AvailableModules.SERVICES::contains)) {
                 if (!description.configurationPolicy.equals("ignore")) {
                     known.addAll(List.of(description.configurationPid));
                 }
-                components
-                        .getComponentConfigurationDTOs(description)
+                for (ComponentConfigurationDTO each : components.getComponentConfigurationDTOs(description)) {
+                    problem(each).ifPresent(found::add);
+                    if (each.state != ComponentConfigurationDTO.SATISFIED) {
+                        delivered.add(each.properties.get(Constants.SERVICE_PID));
+                    }
+                }
+            } else {
+                // A singleton that has failed at the leader runs nowhere.
+                components.getComponentConfigurationDTOs(description).stream()
+                        .filter(each -> each.state == ComponentConfigurationDTO.FAILED_ACTIVATION
+                                && String.valueOf(each.properties.get(CONDITION))
+                                        .contains("=consort/"))
                         .forEach(each -> problem(each).ifPresent(found::add));
             }
         }
+        undelivered(delivered).forEach(found::add);
         missingNode().ifPresent(found::add);
         lateStart().ifPresent(found::add);
         etcdStart().ifPresent(found::add);
@@ -123,10 +126,9 @@ public final class Problems {
                         "configuration '" + pid + "' is not used by any component; closest match: "
                                 + String.join(", ", NameSuggestions.to(pid, known)),
                         true)));
-        found.addAll(invalidFiles());
-        found.addAll(groupsNotOpen());
-        found.addAll(outdatedFiles());
-        found.addAll(schedulers());
+        reports()
+                .filter(report -> report.severity() != Severity.NOTICE)
+                .forEach(report -> found.add(new Problem(report.text(), report.severity() == Severity.ERROR)));
         return withoutConsequences(found);
     }
 
@@ -136,7 +138,7 @@ public final class Problems {
                         && !configurations("(service.factoryPid=" + GROUP_PID + ")")
                                 .isEmpty()
                 ? Optional.of(new Problem(
-                        NODE_PID + ": this configuration is missing, and the node can't start without it: create etc/"
+                        NODE_PID + ": this configuration is missing, and the node can't start without it: create "
                                 + NODE_PID + ".cfg",
                         false))
                 : Optional.empty();
@@ -191,131 +193,23 @@ public final class Problems {
         return found;
     }
 
-    /** Finds configured groups that are not open. The latest error about a group in the log is the reason. */
-    private List<Problem> groupsNotOpen() {
-        List<Problem> found = new ArrayList<>();
-        for (Configuration each : configurations("(service.factoryPid=" + GROUP_PID + ")")) {
-            String name = String.valueOf(each.getProperties().get("name")).trim();
-            if (!isOpen(Group.class, name)) {
-                // Errors from before the last change of the file may no longer apply.
-                Optional<String> why = errors.about("group=" + name + " ", changed(each));
-                found.add(new Problem(
-                        "group '" + name + "' is not open: "
-                                + why.map(text -> text.replaceFirst("^\\S+ group=\\S+ can't be joined: ", ""))
-                                        .orElse("its node, transport or protocol"
-                                                + Optional.ofNullable(each.getProperties()
-                                                                .get("protocol"))
-                                                        .map(type -> " '" + type + "'")
-                                                        .orElse("")
-                                                + " is not available yet. If a bundle was removed, install it again"),
-                        why.isPresent()));
-            }
-        }
-        return found;
+    /** What the operator should know, although the node is healthy. */
+    List<String> notices() {
+        return reports()
+                .filter(report -> report.severity() == Severity.NOTICE)
+                .map(Report::text)
+                .toList();
     }
 
-    /** Finds changed files that a running group has refused. */
-    private List<Problem> invalidFiles() {
-        List<Problem> found = new ArrayList<>();
-        for (Configuration each : configurations("(&(service.factoryPid=" + GROUP_PID + ")(" + FILE + "=*))")) {
-            String mark = "configuration=" + each.getPid() + " ";
-            errors.about(mark, changed(each))
-                    .map(text -> text.substring(text.indexOf(mark) + mark.length()))
-                    .ifPresent(why ->
-                            found.add(new Problem("etc/" + each.getPid().replace('~', '-') + ".cfg " + why, true)));
-        }
-        return found;
+    private Stream<Report> reports() {
+        return statuses.stream().flatMap(status -> status.report().stream()).sorted(Comparator.comparing(Report::text));
     }
 
-    /** Finds files that still have the old stack of a group, since they can't be written. */
-    private List<Problem> outdatedFiles() {
-        List<Problem> found = new ArrayList<>();
-        for (Configuration each : configurations("(service.factoryPid=" + GROUP_PID + ")")) {
-            Dictionary<String, Object> properties = each.getProperties();
-            Object file = properties.get(FILE);
-            Optional<ProtocolStack> stack = service(
-                            Group.class, String.valueOf(properties.get("name")).trim())
-                    .map(Group::stack);
-            if (file != null && stack.isPresent() && !isWritable(Path.of(URI.create(String.valueOf(file))))) {
-                Map<String, String> configured = new TreeMap<>();
-                Collections.list(properties.keys())
-                        .forEach(key -> configured.put(key, String.valueOf(properties.get(key))));
-                String protocol = configured.getOrDefault("protocol", "ring");
-                String transport = configured.getOrDefault("transport", "tcp");
-                String security = configured.getOrDefault("security", "none");
-                ProtocolStack now = stack.get();
-                if (!now.protocol().equals(protocol)
-                        || !now.transport().equals(transport)
-                        || !now.security().equals(security)) {
-                    found.add(new Problem(
-                            "etc/" + each.getPid().replace('~', '-') + ".cfg can't be written: it has protocol '"
-                                    + protocol + "', transport '" + transport + "' and security '" + security
-                                    + "', but the group runs on '" + now.protocol() + "', '" + now.transport()
-                                    + "' and '" + now.security()
-                                    + "'. If all nodes restart, the group reverts to the settings in the file",
-                            true));
-                }
-            }
-        }
-        return found;
-    }
-
-    /** Whether a file can be replaced by another one. */
-    private static boolean isWritable(Path file) {
-        Path folder = file.toAbsolutePath().getParent();
-        return folder != null && Files.isWritable(folder) && folder.toFile().getUsableSpace() > LARGEST_FILE_BYTES;
-    }
-
-    /** The time of the last change of a configuration's file, in milliseconds; 0 if that is unknown. */
-    private static long changed(Configuration configuration) {
-        try {
-            Object file = configuration.getProperties().get(FILE);
-            return file == null
-                    ? 0
-                    : Files.getLastModifiedTime(Path.of(URI.create(String.valueOf(file))))
-                            .toMillis();
-        } catch (IOException | IllegalArgumentException e) {
-            // It was just deleted, or does not come from a file.
-            return 0;
-        }
-    }
-
-    /** Finds configured schedulers that are not open, and those whose changed file is invalid. */
-    private List<Problem> schedulers() {
-        List<Problem> found = new ArrayList<>();
-        for (Configuration each : configurations("(service.factoryPid=" + SCHEDULER_PID + ")")) {
-            String group =
-                    Objects.toString(each.getProperties().get("group"), "").trim();
-            boolean isProtected = service(Group.class, group)
-                    .filter(open -> !open.stack().security().equals("none"))
-                    .isPresent();
-            Optional<String> why = errors.about("scheduler=" + group + " ", changed(each))
-                    .filter(text -> !isProtected || !text.contains("runs no jobs here"));
-            if (why.isPresent() || !isOpen(Scheduler.class, group)) {
-                found.add(new Problem(
-                        "scheduler of group '" + group + "': "
-                                + why.map(text -> text.replaceFirst("^scheduler=\\S* ", ""))
-                                        .orElse("waits for the group"),
-                        why.isPresent()));
-            }
-        }
-        return found;
-    }
-
-    private <T> boolean isOpen(Class<T> type, String name) {
-        return service(type, name).isPresent();
-    }
-
-    /** The service of a group. */
-    private <T> Optional<T> service(Class<T> type, String group) {
-        try {
-            return context.getServiceReferences(type, null).stream()
-                    .filter(reference -> group.equals(reference.getProperty("consort.group")))
-                    .findFirst()
-                    .map(context::getService);
-        } catch (InvalidSyntaxException e) {
-            throw new IllegalStateException("invalid service filter", e);
-        }
+    /** Finds configurations whose components are yet to be activated, and so can't report anything. */
+    private Stream<Problem> undelivered(Set<Object> delivered) {
+        return configurations("(service.factoryPid=" + OURS + "*)").stream()
+                .filter(each -> MANY.matcher(each.getFactoryPid()).matches() && !delivered.contains(each.getPid()))
+                .map(each -> new Problem(each.getPid() + ": has not been applied yet", false));
     }
 
     /**
@@ -365,8 +259,7 @@ public final class Problems {
                     : Optional.of(new Problem(reason.startsWith(name + ": ") ? reason : name + ": " + reason, true));
         }
         // The node waits only for its configuration, whose problems are reported separately.
-        if (component.state == ComponentConfigurationDTO.UNSATISFIED_REFERENCE
-                && !name.equals("org.consort.host.osgi.NodeComponent")) {
+        if (component.state == ComponentConfigurationDTO.UNSATISFIED_REFERENCE && !name.equals(NODE_COMPONENT)) {
             return Optional.of(new Problem(name + ": waits for " + waitsFor(component), false));
         }
         return Optional.empty();
@@ -378,7 +271,10 @@ public final class Problems {
             for (ReferenceDTO reference : component.description.references) {
                 if (reference.name.equals(unsatisfied.name)) {
                     String target = unsatisfied.target == null ? "" : " " + unsatisfied.target;
-                    missing.add(reference.interfaceName + target);
+                    missing.add(
+                            reference.interfaceName.equals(NODE_COMPONENT)
+                                    ? "the node"
+                                    : reference.interfaceName + target);
                 }
             }
         }

@@ -79,7 +79,7 @@ public final class ConsortMetaType implements MetaTypeProvider {
         return new ObjectClassForm(
                 NODE,
                 "Consort node",
-                "This container's identity in its groups. After a change, it leaves its groups and rejoins them.",
+                "This container's identity in its groups. A change needs a restart if it holds the state of a group.",
                 List.of(AttributeForm.text(
                         "name", "Name", "Must be unique among the nodes of a group; letters, digits, '.', '_', '-'")),
                 List.of(
@@ -99,7 +99,7 @@ public final class ConsortMetaType implements MetaTypeProvider {
                 GROUP,
                 "Consort group",
                 "Protocol, transport and security apply to the whole group: a change is proposed to all"
-                        + " members while the group runs, and all of them show it once it has taken effect. All other"
+                        + " members while the group runs. This form does not show changes from other members. All other"
                         + " settings apply to this node: a change makes it rejoin, and persists only if it is also made"
                         + " in the group's file in etc/.",
                 List.of(
@@ -112,18 +112,18 @@ public final class ConsortMetaType implements MetaTypeProvider {
                                 "How members agree on one order. Ring: each message crosses each link once,"
                                         + " for the highest throughput. Quorum: a majority is enough, so slow members do"
                                         + " not delay the others",
-                                choices("protocol", "ring", installed(ProtocolFactory.class, "consort.protocol"))),
+                                choices("protocol", "", installed(ProtocolFactory.class, "consort.protocol"))),
                         AttributeForm.choice(
                                 "transport",
                                 "Transport",
                                 "The transport that sends frames. It must be open on every member",
-                                choices("transport", "tcp", installed(Transport.class, "consort.transport.name"))),
+                                choices("transport", "", installed(Transport.class, "consort.transport.name"))),
                         AttributeForm.choice(
                                 "security",
                                 "Security",
                                 "How the group's links are protected. All levels except 'None' need a secret"
                                         + " on every member: see docs/operations/security-levels.md",
-                                choices("security", "none", Stream.of("authenticated", "encrypted"))),
+                                choices("security", "", Stream.of("none", "authenticated", "encrypted"))),
                         AttributeForm.choice(
                                 "policy",
                                 "Policy",
@@ -137,12 +137,12 @@ public final class ConsortMetaType implements MetaTypeProvider {
                         AttributeForm.list("abstractions", "Models", "Models of the group; empty for all installed")));
     }
 
-    /** The default first, then what is installed, then what else groups are configured with. */
+    /** The default first, then what is installed or configured. A form writes its defaults, so the stack has none: they would be edits. */
     private Map<String, String> choices(String key, String byDefault, Stream<String> present) {
         Map<String, String> choices = new LinkedHashMap<>();
         Stream.of(Stream.of(byDefault), present.sorted(), configured(key).sorted())
                 .flatMap(each -> each)
-                .forEach(value -> choices.put(value, NAMES.getOrDefault(value, value)));
+                .forEach(value -> choices.put(value, value.isEmpty() ? "Not set" : NAMES.getOrDefault(value, value)));
         return choices;
     }
 

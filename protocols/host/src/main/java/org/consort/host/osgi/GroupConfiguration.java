@@ -1,11 +1,17 @@
 package org.consort.host.osgi;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.consort.GroupSettings;
+import org.consort.ProtocolStack;
+import org.consort.spi.Settings;
 
 /** Reads the configuration of a group, for a container and for the doctor. */
 public final class GroupConfiguration {
+
+    static final Map<String, String> DEFAULT_STACK = Map.of("protocol", "ring", "transport", "tcp", "security", "none");
 
     private static final List<String> OWN_KEYS = List.of("name", "protocol", "transport", "seeds");
     private static final List<String> PLAIN_KEYS =
@@ -14,19 +20,97 @@ public final class GroupConfiguration {
     private GroupConfiguration() {}
 
     /**
-     * Returns the group's settings.
+     * Returns the group's settings. An empty value counts as not set.
      *
      * @throws IllegalArgumentException if the name is missing or invalid, or a key without a dot is unknown
      */
-    public static GroupSettings read(Map<String, Object> configuration) {
-        Configuration given = new Configuration("org.consort.group", configuration);
+    public static GroupSettings read(Map<String, String> given) {
+        Map<String, String> rest = new TreeMap<>(given);
+        rest.keySet().removeIf(Settings::isContainerKey);
         // Keys with dots are settings of the host, the protocol or a model; they are checked when those are there.
-        given.allowPlain(PLAIN_KEYS);
-        return new GroupSettings(
-                given.required("name"),
-                given.text("protocol", "ring"),
-                given.text("transport", "tcp"),
-                given.list("seeds"),
-                given.without(OWN_KEYS));
+        Map<String, String> plain = new TreeMap<>(rest);
+        plain.keySet().removeIf(key -> key.contains("."));
+        new Settings(ConsortMetaType.GROUP, plain).allow(PLAIN_KEYS);
+        rest.keySet().removeAll(OWN_KEYS);
+        rest.values().removeIf(String::isEmpty);
+        return new GroupSettings(name(given), value(given, "protocol"), value(given, "transport"), seeds(given), rest);
+    }
+
+    /**
+     * Returns the configuration that a node with this data directory starts with: it has the stack that the group last ran on.
+     *
+     * @throws IllegalArgumentException as {@link #read} does, or if the recorded stack can't be read
+     */
+    public static Map<String, String> atStart(Map<String, String> given, Path data) {
+        return StackRecord.read(data, read(given).name())
+                .map(last -> last.merge(given, false))
+                .orElse(given);
+    }
+
+    static String name(Map<String, String> given) {
+        if (value(given, "name").isEmpty()) {
+            throw new IllegalArgumentException("'name' is missing: set it");
+        }
+        return value(given, "name");
+    }
+
+    /** The value of a key, or else its default in the stack, or else an empty string. */
+    static String value(Map<String, String> given, String key) {
+        String value = given.getOrDefault(key, "");
+        return value.isEmpty() ? DEFAULT_STACK.getOrDefault(key, "") : value;
+    }
+
+    static List<String> seeds(Map<String, String> given) {
+        return Settings.items(value(given, "seeds"));
+    }
+
+    /** The seeds, each with the name of its transport. */
+    static List<String> namedSeeds(Map<String, String> given) {
+        return seeds(given).stream()
+                .map(seed -> seed.matches("[A-Za-z0-9._-]{1,64}@.*") ? seed : value(given, "transport") + "@" + seed)
+                .toList();
+    }
+
+    static ProtocolStack stack(Map<String, String> given) {
+        String protocol = value(given, "protocol");
+        Settings own = new Settings("", read(given).settings()).under(protocol);
+        return new ProtocolStack(protocol, value(given, "transport"), value(given, "security"), own.values());
+    }
+
+    /** Whether a configuration asks for this stack. It need not name the secret. */
+    static boolean hasStack(Map<String, String> given, ProtocolStack running) {
+        return stack(given).equals(running)
+                || stack(given).equals(running.secured(running.security().replaceFirst(":.*", "")));
+    }
+
+    /** The same configuration with another stack. Seeds stay addresses on the transport that they were written for. */
+    static Map<String, String> withStack(Map<String, String> given, ProtocolStack stack) {
+        Map<String, String> all = new TreeMap<>(given);
+        all.keySet().removeIf(key -> key.startsWith(stack.protocol() + "."));
+        stack.settings().forEach((key, value) -> all.put(stack.protocol() + "." + key, value));
+        all.putAll(Map.of("protocol", stack.protocol(), "transport", stack.transport(), "security", stack.security()));
+        return withSeeds(all, namedSeeds(given));
+    }
+
+    static Map<String, String> withSeeds(Map<String, String> given, List<String> namedSeeds) {
+        String own = value(given, "transport") + "@";
+        Map<String, String> all = new TreeMap<>(given);
+        all.put(
+                "seeds",
+                String.join(
+                        ",",
+                        namedSeeds.stream()
+                                .map(seed -> seed.startsWith(own) ? seed.substring(own.length()) : seed)
+                                .toList()));
+        return all;
+    }
+
+    /** The settings whose change requires a rejoin: all but the stack, the seeds, and the settings of these protocols. */
+    static Map<String, String> local(Map<String, String> given, List<String> protocols) {
+        Map<String, String> local = new TreeMap<>(read(given).settings());
+        local.keySet().removeIf(key -> key.equals("security") || protocols.contains(key.replaceFirst("\\..*", "")));
+        // Configuration forms write the default even if the user did not choose it.
+        local.remove("policy", "majority");
+        return local;
     }
 }

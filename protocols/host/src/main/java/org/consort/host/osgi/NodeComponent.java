@@ -1,8 +1,10 @@
 package org.consort.host.osgi;
 
+import java.nio.file.Path;
 import java.util.Hashtable;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.Node;
@@ -29,6 +31,10 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 @Component(service = NodeComponent.class, immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class NodeComponent {
 
+    /** The groups whose configurations were just deleted, by name. Whoever removes one takes it over. */
+    final Map<String, ConfiguredGroup> orphans = new ConcurrentHashMap<>();
+
+    final Path data;
     private final ConsortNode node;
     private final ServiceModuleRegistry modules = new ServiceModuleRegistry();
     private final BundleContext bundles;
@@ -40,6 +46,7 @@ public final class NodeComponent {
     @Activate
     public NodeComponent(BundleContext bundles, @Reference NodeConfiguration.Accepted configuration) {
         this.bundles = bundles;
+        this.data = configuration.data;
         NodeSettings settings = configuration.settings;
         JvmEnvironment environment = new JvmEnvironment(settings.name(), configuration.data, true);
         this.node = ConsortNode.open(settings, modules, environment);
@@ -47,9 +54,9 @@ public final class NodeComponent {
         bundles.addFrameworkListener(whenStarted);
     }
 
-    private static boolean holdsState(Group group) {
+    static boolean holdsState(Group group) {
         return ConsortNode.hasLastCopy(group)
-                || StackConfigSync.isIn(group) && group.view().size() > 1;
+                || ConfiguredGroup.isIn(group) && group.view().size() > 1;
     }
 
     private void frameworkChanged(FrameworkEvent event) {
@@ -69,8 +76,8 @@ public final class NodeComponent {
     }
 
     /** See {@link ConsortNode#validate}. */
-    void validate(GroupSettings settings) {
-        node.validate(settings);
+    void validate(GroupSettings settings, Group group) {
+        node.validate(settings, group);
     }
 
     ServiceModuleRegistry modules() {
@@ -140,6 +147,8 @@ public final class NodeComponent {
     /** Leaves all groups. */
     @Deactivate
     public void close() {
+        orphans.keySet()
+                .forEach(name -> Optional.ofNullable(orphans.remove(name)).ifPresent(ConfiguredGroup::close));
         node.groups().forEach(clients::leaving);
         service.ifPresent(ServiceRegistration::unregister);
         bundles.removeFrameworkListener(whenStarted);

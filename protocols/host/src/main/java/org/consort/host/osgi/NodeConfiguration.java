@@ -5,9 +5,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.consort.NodeSettings;
+import org.consort.internal.osgi.ComponentStatus;
+import org.consort.internal.osgi.ManagedConfiguration;
+import org.consort.spi.Settings;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
@@ -16,12 +20,14 @@ import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks each version of the configuration {@code org.consort.node}. A change restarts the node. It is refused if a group may depend on
  * the node, because the same change at all nodes would erase the groups in memory.
- *
- * <p>This is not a {@code @Modified} method of the node, because Felix would then never retry an activation that has failed.
  */
 @Component(
         service = {},
@@ -34,9 +40,10 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
         attribute = "objectClass:List<String>=\"org.consort.host.osgi.NodeConfiguration$Accepted\"")
 public final class NodeConfiguration {
 
+    private static final Logger LOG = LoggerFactory.getLogger(NodeConfiguration.class);
     private static final List<String> KNOWN = List.of("name", "properties", "data");
 
-    /** The configuration in effect. This service outlives the component, which is created again for each version. */
+    /** The configuration in effect. This service outlives the component, so that a deleted file does not stop the node. */
     public static final class Accepted {
         final NodeSettings settings;
         final Path data;
@@ -49,30 +56,61 @@ public final class NodeConfiguration {
         }
     }
 
-    /**
-     * Accepts a configuration.
-     *
-     * @throws IllegalArgumentException if it is invalid, or can't be applied now
-     */
+    private final BundleContext bundles;
+    private final ManagedConfiguration configuration;
+
+    /** It waits for a restart. Otherwise, it would take effect by surprise, for example while the node rejoins. */
+    private Map<String, String> deferred = Map.of();
+
+    /** Applies the first version. */
     @Activate
-    public NodeConfiguration(BundleContext bundles, Map<String, Object> configuration) {
-        Configuration given = new Configuration(ConsortMetaType.NODE, configuration).allow(KNOWN);
+    public NodeConfiguration(BundleContext bundles, Map<String, Object> properties) {
+        this.bundles = bundles;
+        configuration = new ManagedConfiguration(bundles, properties, this::apply, NodeConfiguration::log);
+        configuration.apply();
+    }
+
+    /** Applies a later version. */
+    @Modified
+    public void modified(Map<String, Object> properties) {
+        configuration.update(properties);
+    }
+
+    /** The node keeps running. */
+    @Deactivate
+    public void deactivate() {
+        configuration.close();
+    }
+
+    private Optional<String> apply(Map<String, String> next) {
+        deferred = next.equals(deferred) ? deferred : Map.of();
+        Settings given = new Settings(ConsortMetaType.NODE, next).allow(KNOWN);
         Accepted wanted = new Accepted(
-                new NodeSettings(given.required("name"), properties(given.list("properties")), Map.of()),
+                new NodeSettings(GroupConfiguration.name(next), properties(given.text("properties", "")), Map.of()),
                 dataDirectory(given.text("data", ""), bundles::getProperty));
         ServiceReference<Accepted> reference = bundles.getServiceReference(Accepted.class);
         if (reference != null) {
             Accepted present = bundles.getService(reference);
             if (present.settings.equals(wanted.settings) && present.data.equals(wanted.data)) {
-                return;
+                return Optional.empty();
             }
-            if (present.isNodeNeeded.getAsBoolean()) {
-                throw new IllegalArgumentException(
-                        "org.consort.node: the node continues with its previous settings, because it holds the state of a group. To apply the change, restart the containers one at a time. A group in memory loses its state unless another member is active");
+            if (next.equals(deferred) || present.isNodeNeeded.getAsBoolean()) {
+                deferred = next;
+                throw new IllegalStateException(
+                        "the node continues with its previous settings, because it holds the state of a group. To apply the change, restart the containers one at a time. A group in memory loses its state unless another member is active");
             }
             present.withdraw.run();
         }
         wanted.withdraw = bundles.registerService(Accepted.class, wanted, null)::unregister;
+        return Optional.empty();
+    }
+
+    static void log(ComponentStatus.Report report) {
+        if (report.severity() == ComponentStatus.Severity.ERROR) {
+            LOG.error("CONSORT-H701 {}", report.text());
+        } else {
+            LOG.info("{}", report.text());
+        }
     }
 
     /** The setting {@code data}, else the framework property {@code consort.data}, else a directory in the home of our own container. */
@@ -103,9 +141,9 @@ public final class NodeConfiguration {
         }
     }
 
-    private static Map<String, String> properties(List<String> pairs) {
+    private static Map<String, String> properties(String pairs) {
         Map<String, String> map = new LinkedHashMap<>();
-        for (String pair : pairs) {
+        for (String pair : Settings.items(pairs)) {
             int at = pair.indexOf('=');
             if (at < 1) {
                 throw new IllegalArgumentException(

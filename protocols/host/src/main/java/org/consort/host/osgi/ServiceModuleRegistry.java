@@ -23,7 +23,7 @@ final class ServiceModuleRegistry implements ModuleRegistry {
     /** Is notified when a module was added, and when one is about to be removed. */
     interface Watcher {
         /** Something changed that groups may be waiting for. */
-        void joinIfReady();
+        void retry();
 
         /** This module was added. */
         void moduleAdded(Object module);
@@ -98,7 +98,7 @@ final class ServiceModuleRegistry implements ModuleRegistry {
 
     /** Something other than the modules changed that groups may be waiting for. */
     void notifyListeners() {
-        watchers.forEach(Watcher::joinIfReady);
+        watchers.forEach(Watcher::retry);
     }
 
     @Override

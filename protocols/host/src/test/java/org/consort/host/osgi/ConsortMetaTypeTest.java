@@ -52,15 +52,15 @@ class ConsortMetaTypeTest {
         ConsortMetaType forms = forms(Map.of("protocol", "gone", "security", "encrypted:new"), "sequencer", "quorum");
 
         assertArrayEquals(
-                new String[] {"ring", "quorum", "sequencer", "gone"},
+                new String[] {"", "quorum", "sequencer", "gone"},
                 field(forms, "protocol").getOptionValues());
         assertArrayEquals(
-                new String[] {"Ring", "Quorum (Raft)", "sequencer", "gone"},
+                new String[] {"Not set", "Quorum (Raft)", "sequencer", "gone"},
                 field(forms, "protocol").getOptionLabels());
-        assertArrayEquals(new String[] {"ring"}, field(forms, "protocol").getDefaultValue());
-        assertArrayEquals(new String[] {"tcp"}, field(forms, "transport").getOptionValues());
+        assertArrayEquals(new String[] {""}, field(forms, "protocol").getDefaultValue());
+        assertArrayEquals(new String[] {""}, field(forms, "transport").getOptionValues());
         assertArrayEquals(
-                new String[] {"none", "authenticated", "encrypted", "encrypted:new"},
+                new String[] {"", "authenticated", "encrypted", "none", "encrypted:new"},
                 field(forms, "security").getOptionValues());
     }
 

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
+import org.consort.internal.osgi.ConfigurationVersion;
 import org.junit.jupiter.api.Test;
 
 class NodeConfigurationTest {
@@ -33,7 +33,7 @@ class NodeConfigurationTest {
     void keys_of_the_container_are_no_settings() {
         Map<String, Object> given =
                 Map.of("name", "a", "org.apache.karaf.features.configKey", "x", ":configurator:policy", "force");
-        assertEquals(Map.of("name", "a"), new Configuration("node", given).without(List.of()));
+        assertEquals(Map.of("name", "a"), ConfigurationVersion.of(given).settings());
     }
 
     private static void assertRefused(String why, String setting, Map<String, String> framework) {

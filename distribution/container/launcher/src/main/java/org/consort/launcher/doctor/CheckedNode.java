@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.consort.host.osgi.GroupConfiguration;
 import org.consort.launcher.client.EtcFolder;
 import org.consort.spi.Settings;
 
@@ -85,11 +86,20 @@ record CheckedNode(
         return files != null && files.length > 0;
     }
 
+    private static Map<String, String> withLastStack(Map<String, String> configured, Path home) {
+        try {
+            return GroupConfiguration.atStart(configured, home.resolve("data"));
+        } catch (IllegalArgumentException e) {
+            // FileChecks reports it.
+            return configured;
+        }
+    }
+
     static CheckedNode of(Path home, Optional<ProcessHandle> process) throws IOException {
         EtcFolder etc = new EtcFolder(home);
         List<Group> groups = new ArrayList<>();
         for (String file : etc.startingWith("org.consort.group-")) {
-            Map<String, String> settings = new TreeMap<>(etc.read(file));
+            Map<String, String> settings = new TreeMap<>(withLastStack(etc.read(file), home));
             // The container works in its home.
             SECURITY_FILES.forEach(key -> settings.computeIfPresent(
                     key,

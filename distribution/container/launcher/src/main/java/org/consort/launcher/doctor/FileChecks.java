@@ -76,7 +76,8 @@ final class FileChecks {
         try {
             // Only a container knows the values of its properties, and the modules in deploy/.
             if (!group.name().contains("${")) {
-                GroupSettings settings = GroupConfiguration.read(Map.copyOf(group.settings()));
+                GroupSettings settings =
+                        GroupConfiguration.read(GroupConfiguration.atStart(group.settings(), home.resolve("data")));
                 if ((deployed == null || deployed.length == 0)
                         && !group.settings().toString().contains("${")) {
                     JvmNodeFactory.check(settings);

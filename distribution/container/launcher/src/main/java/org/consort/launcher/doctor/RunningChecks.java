@@ -29,13 +29,12 @@ final class RunningChecks {
                     "org.consort.http: waits for org.osgi",
                     "wait: the HTTP server starts when the groups have formed, or after ten seconds"),
             List.of("opens when the groups have formed", "wait: this takes at most ten seconds"),
+            List.of("to become writable", "make the data directory writable, or free some disk space"),
+            List.of("waits for another member", "start another member, or undo the edit"),
+            List.of(".cfg waits for", "wait; if it lasts, provide what it waits for, or correct that file"),
             List.of(
                     "waits for",
                     "the component that it waits for is missing: put its bundle into deploy/, or its configuration into etc/"),
-            List.of(
-                    "can't be written",
-                    "give the container's user write access to etc/, or free some disk space. If the files come from elsewhere,"
-                            + " such as a config map, change them there"),
             List.of("is not used by any component", "rename the file; docs/operations/running.md lists the names"));
 
     private static final String OTHER = "see log/consort.log for details";

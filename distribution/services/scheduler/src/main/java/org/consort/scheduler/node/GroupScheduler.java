@@ -3,6 +3,7 @@ package org.consort.scheduler.node;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.consort.Group;
@@ -58,6 +59,11 @@ final class GroupScheduler implements AutoCloseable {
     void resize(Capacity capacity) {
         replicator.store().reserve(capacity.reserveBytes());
         runner.resize(capacity);
+    }
+
+    /** See {@link JobRunner#refusal}. */
+    Optional<String> refusal() {
+        return runner.refusal();
     }
 
     /** Ends all jobs that run at this member. */

@@ -52,6 +52,9 @@ import org.slf4j.LoggerFactory;
 final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
+    private static final String UNPROTECTED = "runs no jobs here: the group's security level is 'none',"
+            + " so any user of this machine could run commands on this node. Protect the group (docs/operations/security-levels.md),"
+            + " or set 'unprotected = true' in the scheduler's configuration";
 
     /** Interval of the checks that repeat requests which were refused because the group was busy or blocked. */
     private static final long POLL_MILLIS = 1000;
@@ -79,7 +82,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private final Set<Long> asked = new HashSet<>();
 
     private MemberId incarnation;
-    private boolean refused;
+    private volatile boolean refused;
 
     /** The offer that is being written. */
     private Optional<Offer> offering = Optional.empty();
@@ -281,14 +284,14 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                 && !capacity.unprotected()
                 && stack.security().equals("none");
         if (isOpen && !refused) {
-            // 'status' finds this message in the log by its text.
-            LOG.error(
-                    "scheduler={} runs no jobs here: the group's security level is 'none',"
-                            + " so any user of this machine could run commands on this node. Protect the group (docs/operations/security-levels.md),"
-                            + " or set 'unprotected = true' in the scheduler's configuration",
-                    group.name());
+            LOG.error("scheduler={} {}", group.name(), UNPROTECTED);
         }
         refused = isOpen;
+    }
+
+    /** Why this node runs no jobs although it has slots. Any thread. */
+    Optional<String> refusal() {
+        return refused ? Optional.of(UNPROTECTED) : Optional.empty();
     }
 
     /** Ends a job that anybody may have written. If it only claims to be running, it would be queued again. */

@@ -3,12 +3,13 @@ package org.consort.scheduler.node;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Hashtable;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.consort.Group;
+import org.consort.internal.osgi.ComponentStatus;
+import org.consort.internal.osgi.ConfigurationVersion;
 import org.consort.scheduler.Scheduler;
 import org.consort.spi.Settings;
 import org.jspecify.annotations.Nullable;
@@ -32,12 +33,13 @@ import org.slf4j.LoggerFactory;
  * While the {@link Group} is a service, the scheduler is open, and registered as a service with the property {@code consort.group}.
  */
 @Component(
-        service = {},
+        service = ComponentStatus.class,
         immediate = true,
         configurationPid = SchedulerComponent.PID,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = SchedulerConfiguration.class, factory = true)
-public final class SchedulerComponent implements ServiceTrackerCustomizer<Group, SchedulerComponent.Open> {
+public final class SchedulerComponent
+        implements ComponentStatus, ServiceTrackerCustomizer<Group, SchedulerComponent.Open> {
 
     /** The factory PID. */
     public static final String PID = "org.consort.scheduler";
@@ -47,8 +49,10 @@ public final class SchedulerComponent implements ServiceTrackerCustomizer<Group,
 
     private final BundleContext context;
     private volatile Capacity capacity = new Capacity(0, false, 1, 0);
-    private String group = "";
-    private Optional<ServiceTracker<Group, Open>> groups = Optional.empty();
+    private volatile String group = "";
+    private volatile Optional<Report> invalid = Optional.empty();
+    private volatile Optional<Report> refusal = Optional.empty();
+    private volatile Optional<ServiceTracker<Group, Open>> groups = Optional.empty();
 
     /** An open scheduler and its service registration. */
     record Open(GroupScheduler scheduler, ServiceRegistration<Scheduler> service) {}
@@ -66,7 +70,9 @@ public final class SchedulerComponent implements ServiceTrackerCustomizer<Group,
      */
     @Modified
     public void modified(Map<String, Object> configuration) {
-        Settings settings = settings(configuration);
+        Settings settings =
+                new Settings(PID, ConfigurationVersion.of(configuration).settings());
+        invalid = Optional.empty();
         String named = settings.text("group", "");
         try {
             settings.allow(List.of("group", "slots", "unprotected", "history", "disk.reserve.bytes"));
@@ -80,18 +86,8 @@ public final class SchedulerComponent implements ServiceTrackerCustomizer<Group,
                 open(named);
             }
         } catch (IllegalArgumentException | InvalidSyntaxException e) {
-            refuse(named, e);
+            invalid = refuse(named, e);
         }
-    }
-
-    private static Settings settings(Map<String, Object> configuration) {
-        Map<String, String> given = new LinkedHashMap<>();
-        configuration.forEach((key, value) -> {
-            if (!Settings.isContainerKey(key)) {
-                given.put(key, String.valueOf(value).trim());
-            }
-        });
-        return new Settings(PID, given);
     }
 
     private void open(String named) throws InvalidSyntaxException {
@@ -105,13 +101,27 @@ public final class SchedulerComponent implements ServiceTrackerCustomizer<Group,
         tracker.open();
     }
 
-    /** {@code status} finds this message in the log by its text. */
-    private static void refuse(String group, Exception why) {
+    private static Optional<Report> refuse(String group, Exception why) {
         LOG.error("scheduler={} can't be opened: {}", group, why.getMessage());
+        return describe(Severity.ERROR, group, "can't be opened: " + why.getMessage());
+    }
+
+    @Override
+    public Optional<Report> report() {
+        Optional<Open> open = groups.map(ServiceTracker::getService);
+        return invalid.or(() -> refusal)
+                .or(() -> open.isEmpty()
+                        ? describe(Severity.WAITING, group, "waits for the group")
+                        : open.get().scheduler().refusal().flatMap(why -> describe(Severity.ERROR, group, why)));
+    }
+
+    private static Optional<Report> describe(Severity severity, String group, String text) {
+        return Optional.of(new Report(severity, "scheduler of group '" + group + "': " + text));
     }
 
     @Override
     public @Nullable Open addingService(ServiceReference<Group> reference) {
+        refusal = Optional.empty();
         try {
             if (!context.getServiceReferences(Scheduler.class, "(" + GROUP + "=" + group + ")")
                     .isEmpty()) {
@@ -125,7 +135,7 @@ public final class SchedulerComponent implements ServiceTrackerCustomizer<Group,
                     scheduler,
                     context.registerService(Scheduler.class, scheduler.api(), new Hashtable<>(Map.of(GROUP, group))));
         } catch (IOException | IllegalArgumentException | InvalidSyntaxException e) {
-            refuse(group, e);
+            refusal = refuse(group, e);
             return null;
         }
     }
@@ -151,6 +161,7 @@ public final class SchedulerComponent implements ServiceTrackerCustomizer<Group,
     public void close() {
         groups.ifPresent(ServiceTracker::close);
         groups = Optional.empty();
+        refusal = Optional.empty();
         group = "";
     }
 }

@@ -1,0 +1,47 @@
+package org.consort.internal.osgi;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.consort.spi.Settings;
+import org.osgi.framework.BundleContext;
+
+/** The file from which File Install makes a configuration. */
+record ConfigurationFile(BundleContext context, Path path) {
+
+    /** If the container was copied or moved, its cache still names the old directory. So the watched directories come first. */
+    static Optional<ConfigurationFile> of(BundleContext context, ConfigurationVersion version) {
+        String directories = Objects.toString(context.getProperty("felix.fileinstall.dir"), "load");
+        return version.file()
+                .filter(origin -> origin.toString().matches(".*\\.(cfg|config)"))
+                .map(origin -> Settings.items(directories).stream()
+                        .map(directory -> Path.of(directory).resolve(origin.getFileName()))
+                        .filter(Files::exists)
+                        .findFirst()
+                        .orElse(origin))
+                .map(path -> new ConfigurationFile(context, path));
+    }
+
+    /** Whether it can be read, and has these settings now. */
+    boolean yields(Map<String, String> settings) {
+        String encoding = Objects.toString(context.getProperty("felix.fileinstall.configEncoding"), "ISO-8859-1");
+        try {
+            return new ConfigurationText(new String(Files.readAllBytes(path), encoding), context::getProperty)
+                    .yields(settings);
+        } catch (IOException | IllegalArgumentException unreadable) {
+            return false;
+        }
+    }
+
+    long modifiedMillis() {
+        return path.toFile().lastModified();
+    }
+
+    static PostponedException unread() {
+        return new PostponedException("File Install to read it. If that lasts, check its permissions, write each"
+                + " backslash as two, and remove keys that differ only in case");
+    }
+}

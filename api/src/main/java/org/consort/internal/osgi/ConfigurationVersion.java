@@ -1,0 +1,58 @@
+package org.consort.internal.osgi;
+
+import java.lang.reflect.Array;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.consort.spi.Settings;
+import org.osgi.framework.Constants;
+
+/**
+ * One version of a configuration in Config Admin.
+ *
+ * @param file where File Install has read it
+ * @param settings as text, without the container's own keys. Arrays and collections are comma-separated lists
+ */
+public record ConfigurationVersion(String pid, Optional<Path> file, Map<String, String> settings) {
+
+    /** Converts the properties of a component or a configuration. */
+    public static ConfigurationVersion of(Map<String, ?> properties) {
+        Map<String, String> settings = new TreeMap<>();
+        properties.forEach((key, value) -> settings.put(key, text(value)));
+        Optional<Path> file = file(settings.getOrDefault("felix.fileinstall.filename", ""));
+        String pid = settings.getOrDefault(Constants.SERVICE_PID, "");
+        settings.keySet().removeIf(Settings::isContainerKey);
+        return new ConfigurationVersion(pid, file, Map.copyOf(settings));
+    }
+
+    /** The name that the operator knows it by, such as {@code etc/org.consort.node.cfg}. */
+    String source() {
+        return file.map(path -> path.subpath(Math.max(0, path.getNameCount() - 2), path.getNameCount()))
+                .map(Path::toString)
+                .orElse("configuration " + pid);
+    }
+
+    private static Optional<Path> file(String uri) {
+        try {
+            return uri.startsWith("file:") ? Optional.of(Path.of(URI.create(uri))) : Optional.empty();
+        } catch (IllegalArgumentException notFromFileInstall) {
+            return Optional.empty();
+        }
+    }
+
+    private static String text(Object value) {
+        if (value instanceof Collection<?> many) {
+            return text(many.toArray());
+        }
+        return value.getClass().isArray()
+                ? IntStream.range(0, Array.getLength(value))
+                        .mapToObj(index -> String.valueOf(Array.get(value, index)))
+                        .collect(Collectors.joining(","))
+                : value.toString().trim();
+    }
+}

@@ -1,0 +1,378 @@
+package org.consort.host.osgi;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.consort.Group;
+import org.consort.GroupListener;
+import org.consort.GroupSettings;
+import org.consort.ProtocolStack;
+import org.consort.View;
+import org.consort.host.ConsortNode;
+import org.consort.host.RejoinPermit;
+import org.consort.internal.osgi.ManagedConfiguration;
+import org.consort.internal.osgi.PostponedException;
+import org.consort.spi.Blocking;
+import org.consort.spi.Settings;
+import org.consort.spi.model.ModelFactory;
+import org.consort.spi.transport.Transport;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One group of this container. Joins as soon as the modules that it needs are installed, and
+ * registers its {@linkplain GroupServices services}. When one of its modules is removed, the group stays in place and waits for another version of
+ * it. If it can't, the node leaves the group first, and joins again when the module is back.
+ *
+ * <p>Every event leads to {@link #reconcile}, which compares the latest configuration with what runs, and takes the next step.
+ */
+final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ConfiguredGroup.class);
+    private static final long REPLACE_SECONDS = 8;
+    private static final long ORPHAN_SECONDS = 10;
+
+    private final BundleContext bundles;
+    private final NodeComponent node;
+    private final ManagedConfiguration configuration;
+    private Optional<GroupServices> services = Optional.empty();
+
+    private List<String> seeds = List.of();
+
+    /** What the node has last joined with, and would join with again. Its stack is kept up to date. */
+    private Optional<StackRecord> inEffect = Optional.empty();
+
+    /** Present once the node has been a member. */
+    private Optional<StackEdits> edits = Optional.empty();
+
+    /** The last version that needs nothing more. It is not validated again, since a module may be away for an update. */
+    private Optional<Map<String, String>> applied = Optional.empty();
+
+    /** A group that can't continue with the new version of a module. */
+    private final Set<Group> outdated = ConcurrentHashMap.newKeySet();
+
+    /** When the node leaves, if the configuration was deleted. */
+    private volatile long orphanUntilNanos;
+
+    ConfiguredGroup(BundleContext bundles, NodeComponent node, Map<String, Object> properties) {
+        this.bundles = bundles;
+        this.node = node;
+        this.configuration = new ManagedConfiguration(bundles, properties, this::reconcile, NodeConfiguration::log);
+        node.modules().watch(this);
+    }
+
+    void update(Map<String, Object> properties) {
+        configuration.update(properties);
+    }
+
+    /** Some tools delete a file before they write it. So a group with state waits a while for its next configuration. */
+    void deleted() {
+        orphanUntilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(ORPHAN_SECONDS);
+        joined().filter(NodeComponent::holdsState)
+                .ifPresentOrElse(group -> node.orphans.put(group.name(), this), this::close);
+        retry();
+    }
+
+    private Optional<String> reconcile(Map<String, String> next) {
+        if (node.orphans.containsValue(this)) {
+            if (System.nanoTime() - orphanUntilNanos < 0 || !node.orphans.remove(name(), this)) {
+                throw new PostponedException(
+                        "a replacement, because it was deleted. Otherwise, the node leaves the group");
+            }
+            close();
+            return Optional.empty();
+        }
+        edits.ifPresent(known -> known.received(next, configuration.isFromFile(), configuration.isInFile()));
+        joined().ifPresent(this::follow);
+        services().ifPresent(GroupServices::update);
+        if (joined().filter(group -> outdated.remove(group) || canResume(group)).isPresent()) {
+            leave("to use a new module");
+        }
+        if (node.isStopping()) {
+            return Optional.empty();
+        } else if (joined().isEmpty()) {
+            resume();
+        }
+        Optional<Group> group = joined();
+        if (group.isEmpty()) {
+            join(resolve(next));
+        } else if (!applied.equals(Optional.of(next))) {
+            applied = Optional.empty();
+            change(group.get(), resolve(next));
+        }
+        return edits.flatMap(StackEdits::difference);
+    }
+
+    private void follow(Group group) {
+        if (isIn(group)) {
+            StackRecord running = inEffect.orElseThrow().runningOn(group.stack());
+            inEffect = Optional.of(running);
+            edits = edits.or(() -> Optional.of(new StackEdits(running, node.data, this::retry)));
+            edits.orElseThrow().follow(group);
+        }
+    }
+
+    /** A member returns with its last good settings, whatever is configured by now. */
+    private void resume() {
+        try {
+            inEffect.filter(last -> edits.isPresent()).ifPresent(this::join);
+        } catch (RuntimeException e) {
+            // The latest version is tried next, and its failure is reported.
+            LOG.debug("the previous settings no longer work", e);
+        }
+    }
+
+    private StackRecord resolve(Map<String, String> next) {
+        String name = GroupConfiguration.read(next).name();
+        if (edits.isEmpty()) {
+            return new StackRecord(next, GroupConfiguration.atStart(next, node.data));
+        }
+        String joined = name();
+        if (!name.equals(joined)) {
+            throw new IllegalArgumentException("group '" + joined + "' can't be renamed. To join '" + name
+                    + "', create another configuration. To leave '" + joined + "', delete this one");
+        }
+        return new StackRecord(next, edits.get().merge(next));
+    }
+
+    private String name() {
+        return GroupConfiguration.name(inEffect.orElseThrow().configured());
+    }
+
+    private void change(Group group, StackRecord wanted) {
+        StackRecord before = inEffect.orElseThrow();
+        boolean isNew = !wanted.configured().equals(before.configured());
+        if (isNew) {
+            node.validate(GroupConfiguration.read(wanted.current()), group);
+        }
+        changeSeeds(group, wanted);
+        if (edits.isEmpty() || !isIn(group)) {
+            if (isNew) {
+                rejoin(group, wanted);
+            }
+            return;
+        }
+        // The stack comes first, because a rejoin may have to wait. But a refused stack may need the other settings.
+        Optional<String> refusal = edits.get().propose(group, wanted.configured());
+        StackRecord next = wanted.runningOn(group.stack());
+        List<String> protocols = node.modules().protocolTypes();
+        if (!GroupConfiguration.local(next.current(), protocols)
+                .equals(GroupConfiguration.local(before.current(), protocols))) {
+            node.validate(GroupConfiguration.read(next.current()), group);
+            rejoin(group, next);
+            throw new PostponedException("this node to rejoin the group");
+        }
+        inEffect = Optional.of(next);
+        if (refusal.isPresent()) {
+            throw new IllegalStateException(refusal.get());
+        }
+        applied = Optional.of(wanted.configured());
+    }
+
+    /** Even if the rest has to wait: a node with the last copy must meet the others first, which may have moved. */
+    private void changeSeeds(Group group, StackRecord wanted) {
+        List<String> next = GroupConfiguration.namedSeeds(wanted.current());
+        if (!next.equals(seeds)) {
+            ConsortNode.seeds(group, next);
+            LOG.info("group={} seeds={} previous={}", group.name(), next, seeds);
+            seeds = next;
+        }
+    }
+
+    private void rejoin(Group group, StackRecord next) {
+        if (group.state() == Group.State.ACTIVE
+                && group.view().size() > 1
+                && !Blocking.join(
+                        RejoinPermit.request(group).completeOnTimeout(false, REPLACE_SECONDS, TimeUnit.SECONDS))) {
+            throw new PostponedException("this node's turn to rejoin the group");
+        }
+        if (ConsortNode.hasLastCopy(group)) {
+            throw new PostponedException("another member: this node has to rejoin the group, but it may have the only"
+                    + " copy of its state. To apply the change now, and lose that state, restart the container");
+        }
+        leave("to rejoin with its new configuration");
+        inEffect = Optional.of(next);
+        join(next);
+    }
+
+    private void join(StackRecord with) {
+        GroupSettings settings = GroupConfiguration.read(with.current());
+        GroupServices joined;
+        // A module that comes or goes meanwhile has to find the group.
+        synchronized (this) {
+            missingModule(settings).ifPresent(module -> {
+                throw new PostponedException(
+                        with.differs()
+                                ? module + ". The stack is from " + StackRecord.file(node.data, settings.name())
+                                : module);
+            });
+            joined = new GroupServices(node.join(settings), settings, bundles, node.clients());
+            services = Optional.of(joined);
+        }
+        inEffect = Optional.of(with);
+        seeds = GroupConfiguration.namedSeeds(with.current());
+        RejoinPermit.serve(joined.group);
+        ConsortNode.onModelsChanged(joined.group, this::retry);
+        joined.update();
+        joined.group.listen(this);
+    }
+
+    private Optional<String> missingModule(GroupSettings settings) {
+        List<String> models = Settings.items(settings.settings().getOrDefault("abstractions", ""));
+        if (models.isEmpty() && !node.isStarted()) {
+            return Optional.of("the container to start its bundles");
+        }
+        return missing("model", models, installedModels())
+                .or(() -> missing(
+                        "protocol", List.of(settings.protocol()), node.modules().protocolTypes()))
+                .or(() -> missing(
+                        "transport",
+                        List.of(settings.transport()),
+                        node.modules().openTransports().keySet()));
+    }
+
+    private static Optional<String> missing(String kind, List<String> needed, Collection<String> present) {
+        return needed.stream()
+                .filter(name -> !present.contains(name))
+                .findFirst()
+                .map(name -> "the " + kind + " '" + name + "'; this node has " + new TreeSet<>(present));
+    }
+
+    private List<String> installedModels() {
+        return node.modules().abstractions().stream().map(ModelFactory::name).toList();
+    }
+
+    /** Whether the node has stopped at a model in the log that is installed now. */
+    private boolean canResume(Group stopped) {
+        return GroupConfiguration.value(inEffect.orElseThrow().current(), "abstractions")
+                        .isEmpty()
+                && ConsortNode.missingModel(stopped)
+                        .filter(installedModels()::contains)
+                        .isPresent();
+    }
+
+    static boolean isIn(Group group) {
+        return group.state() == Group.State.ACTIVE || group.state() == Group.State.BLOCKED;
+    }
+
+    @Override
+    public void retry() {
+        configuration.applySoon();
+    }
+
+    /** The group's thread is only asked to release the module. This call waits until it has, since the module's classes are removed next. */
+    @Override
+    public void moduleRemoving(Object module) {
+        Optional<Group> joined = joined();
+        if (joined.isPresent() && (node.isStopping() || !releases(joined.get(), module))) {
+            leave("because its module " + module + " is being removed");
+            retry();
+        }
+    }
+
+    private synchronized Optional<GroupServices> services() {
+        return services;
+    }
+
+    private Optional<Group> joined() {
+        return services().map(joined -> joined.group);
+    }
+
+    private static boolean releases(Group from, Object module) {
+        try {
+            return Blocking.get(ConsortNode.moduleRemoving(from, module), REPLACE_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("CONSORT-H702 group={} has not released {} in time", from.name(), module, e);
+            // Leaving would discard the state. The watchdog ends a hang, and a model may just be slow to save.
+            return !(module instanceof Transport);
+        }
+    }
+
+    @Override
+    public void moduleAdded(Object module) {
+        joined().ifPresentOrElse(group -> add(module, group), this::retry);
+    }
+
+    private void add(Object module, Group group) {
+        Bundle bundle = FrameworkUtil.getBundle(module.getClass());
+        if (module instanceof ModelFactory model
+                && bundle != null
+                && bundle.getLocation().startsWith("feature:" + group.name() + "/")) {
+            LOG.error(
+                    "CONSORT-H610 group={} model={} is not used, because a feature of this group contains it. A node needs its models before it joins: copy the bundle into deploy/",
+                    group.name(),
+                    model.name());
+            return;
+        }
+        var unused = ConsortNode.moduleAdded(group, module).thenAccept(inPlace -> {
+            if (!inPlace) {
+                outdated.add(group);
+            }
+            retry();
+        });
+    }
+
+    @Override
+    public boolean wantsMessages() {
+        return false;
+    }
+
+    @Override
+    public void onState(Group.State state, String why) {
+        retry();
+    }
+
+    @Override
+    public void onStack(ProtocolStack on, long epoch) {
+        retry();
+    }
+
+    @Override
+    public void onView(View view) {
+        retry();
+    }
+
+    private void leave(String why) {
+        Optional<GroupServices> leaving;
+        synchronized (this) {
+            leaving = services;
+            services = Optional.empty();
+        }
+        leaving.ifPresent(joined -> {
+            LOG.info("group={} leaves {}", joined.group.name(), why);
+            joined.close();
+            leaveAndWait(joined.group);
+        });
+    }
+
+    private static void leaveAndWait(Group group) {
+        try {
+            Blocking.get(group.leave(), ConsortNode.leaveLimitNanos(group), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("CONSORT-H703 group={} did not leave cleanly", group.name(), e);
+        }
+    }
+
+    /** Leaves the group. */
+    void close() {
+        configuration.close();
+        node.modules().unwatch(this);
+        joined().ifPresent(this::follow);
+        leave("because its configuration or its node is gone");
+    }
+}

@@ -1,0 +1,187 @@
+package org.consort.host.osgi;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Group;
+import org.consort.MemberId;
+import org.consort.NotExecutedException;
+import org.consort.Outcome;
+import org.consort.ProtocolStack;
+import org.consort.StackChangeResult;
+import org.consort.internal.osgi.PostponedException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class StackEditsTest {
+
+    private static final ProtocolStack MOVED =
+            new ProtocolStack("quorum", "fast", "encrypted:k1", Map.of("storage", "durable"));
+
+    @TempDir
+    private Path data;
+
+    private final List<ProtocolStack> proposed = new ArrayList<>();
+    private CompletableFuture<StackChangeResult> vote = new CompletableFuture<>();
+    private ProtocolStack runs = GroupConfiguration.stack(file());
+    private StackEdits edits;
+
+    /** The test decides when its votes end. */
+    private final Group group = (Group) Proxy.newProxyInstance(
+            Group.class.getClassLoader(),
+            new Class<?>[] {Group.class},
+            (proxy, method, arguments) -> switch (method.getName()) {
+                case "stack" -> runs;
+                case "name" -> "orders";
+                case "self" -> new MemberId("a", 1);
+                case "changeStack" -> {
+                    proposed.add((ProtocolStack) arguments[0]);
+                    vote = new CompletableFuture<>();
+                    yield vote;
+                }
+                default -> throw new UnsupportedOperationException(method.getName());
+            });
+
+    @BeforeEach
+    void join() {
+        edits = new StackEdits(new StackRecord(file(), file()), data, () -> {});
+    }
+
+    @Test
+    void an_edit_changes_only_its_own_keys_of_the_running_stack() {
+        runs = MOVED;
+        assertEquals(Optional.empty(), reconcile("heartbeat.ms=100"));
+
+        assertEquals(MOVED.over("aeron"), merged("transport=aeron"));
+        assertEquals(MOVED.with("window.bytes", "9"), merged("quorum.window.bytes=9"));
+        assertEquals(MOVED, merged("protocol=quorum"));
+        assertEquals(MOVED, merged("ring.window.bytes=9"));
+        assertEquals(MOVED, merged("protocol="));
+        assertEquals(MOVED.secured("none"), merged("security=none"));
+        assertEquals("ratis over fast, encrypted:k1", merged("protocol=ratis").toString());
+    }
+
+    @Test
+    void a_missing_line_does_not_change_a_running_group() {
+        runs = MOVED;
+        reconcile("protocol=quorum", "quorum.storage=durable", "transport=fast", "security=encrypted:k1");
+        assertEquals(MOVED, merged("protocol="));
+    }
+
+    @Test
+    void an_edit_through_config_admin_outlasts_the_next_reading_of_the_file() {
+        edits.received(file("protocol=quorum"), false, false);
+        assertThrows(PostponedException.class, () -> reconcile("protocol=quorum"));
+        accept();
+        reconcile("protocol=quorum");
+        assertEquals("quorum", GroupConfiguration.atStart(file(), data).get("protocol"));
+
+        edits.received(file(), true, true);
+        assertEquals("quorum", merged("protocol=ring").protocol());
+        edits.received(file(), false, true);
+        assertEquals("ring", merged("protocol=ring").protocol());
+    }
+
+    @Test
+    void seeds_stay_addresses_on_the_transport_that_they_were_written_for() {
+        assertEquals("tcp@a:1", edits.merge(file("transport=fast")).get("seeds"));
+        assertEquals(
+                "b:2,tcp@a:1",
+                edits.merge(file("transport=fast", "seeds=b:2,a:1")).get("seeds"));
+    }
+
+    @Test
+    void a_node_starts_with_the_last_stack_until_its_file_says_the_same() {
+        runs = MOVED;
+        reconcile();
+        assertEquals(MOVED, GroupConfiguration.stack(GroupConfiguration.atStart(file(), data)));
+        assertEquals(
+                "a:1", GroupConfiguration.atStart(file("transport=aeron"), data).get("seeds"));
+        assertTrue(edits.difference().isPresent());
+
+        reconcile("protocol=quorum", "quorum.storage=durable", "transport=fast", "security=encrypted", "seeds=a:2");
+        assertEquals(Optional.empty(), edits.difference());
+        assertFalse(Files.exists(StackRecord.file(data, "orders")));
+    }
+
+    @Test
+    void a_record_that_is_damaged_or_not_written_is_reported() throws IOException {
+        Path file = StackRecord.file(data, "orders");
+        Path obstacle = Files.createDirectory(Path.of(file + ".new"));
+        runs = MOVED;
+        reconcile();
+        assertThrows(PostponedException.class, edits::difference);
+
+        Files.delete(obstacle);
+        reconcile();
+        Files.writeString(file, Files.readString(file).replaceFirst("current.security.*", ""));
+        assertThrows(IllegalArgumentException.class, () -> GroupConfiguration.atStart(file(), data));
+    }
+
+    @Test
+    void an_edit_that_is_undone_during_its_vote_is_undone_in_the_group() {
+        assertThrows(PostponedException.class, () -> reconcile("protocol=quorum"));
+        assertThrows(PostponedException.class, this::reconcile);
+        accept();
+        assertThrows(PostponedException.class, this::reconcile);
+        accept();
+
+        assertEquals(Optional.empty(), reconcile());
+        assertEquals("[quorum over tcp, ring over tcp]", proposed.toString());
+    }
+
+    @Test
+    void a_refused_edit_is_reported_until_it_is_undone() {
+        for (int attempt = 0; attempt < 3; attempt++) {
+            assertThrows(PostponedException.class, () -> reconcile("protocol=quorum"));
+            vote.completeExceptionally(new NotExecutedException(Outcome.Reason.REFUSED, "b lacks it"));
+            assertThrows(PostponedException.class, () -> reconcile("protocol=quorum"));
+        }
+        assertTrue(reconcile("protocol=quorum").orElseThrow().contains("b lacks it"));
+        assertEquals(Optional.empty(), reconcile());
+        assertEquals(3, proposed.size());
+    }
+
+    @Test
+    void the_stack_the_seeds_and_the_defaults_of_a_form_need_no_rejoin() {
+        List<String> protocols = List.of("quorum", "ring");
+        Map<String, String> same =
+                GroupConfiguration.withStack(file("policy=majority", "seeds=b:2", "workers="), MOVED);
+        assertEquals(Map.of(), GroupConfiguration.local(same, protocols));
+        assertNotEquals(Map.of(), GroupConfiguration.local(file("security.secrets=x"), protocols));
+    }
+
+    private static Map<String, String> file(String... edits) {
+        Map<String, String> all = new TreeMap<>(Map.of("name", "orders", "protocol", "ring", "seeds", "a:1"));
+        List.of(edits).forEach(line -> all.put(line.split("=", 2)[0], line.split("=", 2)[1]));
+        return all;
+    }
+
+    private ProtocolStack merged(String line) {
+        return GroupConfiguration.stack(edits.merge(file(line)));
+    }
+
+    private Optional<String> reconcile(String... lines) {
+        edits.follow(group);
+        return edits.propose(group, file(lines));
+    }
+
+    private void accept() {
+        runs = proposed.get(proposed.size() - 1);
+        vote.complete(new StackChangeResult(1, 1, 1, List.of()));
+    }
+}
