@@ -6,6 +6,8 @@ import java.io.OutputStream;
 import java.net.URI;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,7 +59,27 @@ final class Jars {
 
     /** The bundle that releases nothing when it stops. */
     static Path carelessHolder(Path folder) throws IOException {
-        return user(folder, "test-holder", "org.consort,org.consort.database", "CarelessHolder");
+        return user(folder, "test-holder", "org.consort,org.consort.database,org.consort.memory", "CarelessHolder");
+    }
+
+    /** A bundle without Consort's packages, whose component needs a condition. */
+    static Path conditional(Path folder, String name, String version, String conditionId) throws IOException {
+        Map<String, String> headers = Map.of(
+                "Bundle-SymbolicName",
+                name,
+                "Import-Package",
+                "org.osgi.framework",
+                "Service-Component",
+                "component.xml");
+        Path jar = bundle(folder.resolve(name + ".jar"), headers, LOAD, "Conditional");
+        try (FileSystem content = FileSystems.newFileSystem(jar)) {
+            Files.writeString(content.getPath("component.xml"), """
+                    <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v%s.0" name="%s" immediate="true">
+                      <implementation class="%s.Conditional"/>
+                      <property name="osgi.ds.satisfying.condition.target" value="(osgi.condition.id=%s)"/>
+                    </scr:component>""".formatted(version, name, LOAD, conditionId));
+        }
+        return jar;
     }
 
     /** The bundle that has services replicated, and calls them. */

@@ -1,0 +1,97 @@
+package org.consort.containers;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Follows {@code docs/guide/conditions.md}. */
+@Tag("full")
+class ConditionsTest extends ContainerFixture {
+
+    private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> starts = new SynchronousQueue<>();
+
+    @Test
+    void a_singleton_stops_before_its_successor_starts_and_needs_no_bundle_at_the_others() throws Exception {
+        homes = TestHome.make(folder, "idle", "a", "b");
+        Path jar = Jars.conditional(folder, "billing", "1.5", "consort/test/leader/billing");
+        start(homes.get(0));
+        EmbeddedContainer a = start(homes.get(1));
+        EmbeddedContainer b = start(homes.get(2));
+        b.awaitMembers(3);
+        a.add(jar);
+        expect("a start");
+        b.add(jar);
+
+        a.bundle("billing").stop();
+        expect("a stop", "b start");
+
+        a.bundle("billing").start();
+        b.bundle("consort-objects").stop();
+        expect("b stop", "a start");
+
+        b.bundle("consort-objects").start();
+        a.bundle("consort-host").stop();
+        expect("a stop", "b start");
+        assertEquals(List.of(), List.copyOf(events));
+    }
+
+    @Test
+    void a_component_runs_while_its_node_is_an_active_member() throws Exception {
+        homes = TestHome.make(folder, "founder", "a");
+        EmbeddedContainer a = start(homes.get(1));
+        a.add(Jars.conditional(folder, "worker", "1.5", "consort/test/member"));
+        a.awaitState("JOINING");
+        assertEquals(List.of(), List.copyOf(events));
+
+        start(homes.get(0));
+        expect("a start");
+        a.bundle("consort-tcp").stop();
+        expect("a stop");
+        a.bundle("consort-tcp").start();
+        expect("a start");
+
+        a.add(Jars.conditional(folder, "typo", "1.5", "consort/test/laeder/x"));
+        a.awaitOutput("consort:status", "'consort/test/laeder/x' is invalid");
+        a.add(Jars.conditional(folder, "old", "1.4", "consort/absent/member"));
+        expect("a start");
+        a.awaitOutput("consort:status", "runs on every node");
+        Consumer<String> failing = event -> {
+            throw new IllegalStateException("out of paper");
+        };
+        a.register(List.of(Consumer.class), failing, Map.of("service.ranking", 2));
+        a.add(Jars.conditional(folder, "printer", "1.5", "consort/test/leader/printer"));
+        a.awaitOutput("consort:status", "printer: out of paper");
+    }
+
+    private EmbeddedContainer start(TestHome home) throws Exception {
+        EmbeddedContainer container = embed(home);
+        Consumer<String> observer = event -> {
+            // A component that is slow to stop must still not see its successor start.
+            String early =
+                    event.equals("stop") ? assertDoesNotThrow(() -> starts.poll(500, TimeUnit.MILLISECONDS)) : null;
+            events.add(home.name() + " " + event + (early == null ? "" : " after the start at " + early));
+            if (event.equals("start")) {
+                starts.offer(home.name());
+            }
+        };
+        container.register(List.of(Consumer.class), observer, Map.of("service.ranking", 1));
+        return container;
+    }
+
+    private void expect(String... expected) throws InterruptedException {
+        for (String event : expected) {
+            assertEquals(event, events.poll(1, TimeUnit.MINUTES));
+        }
+    }
+}
