@@ -26,7 +26,16 @@
       </includes>
       <excludes>
         <exclude>org.apache.felix:org.apache.felix.framework</exclude>
+        <exclude>org.apache.felix:org.apache.felix.gogo.*</exclude>
       </excludes>
+    </dependencySet>
+    <!-- Apache's download has a shell, and a second one would kill it. -->
+    <dependencySet>
+      <outputDirectory>shell</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>org.apache.felix:org.apache.felix.gogo.*</include>
+      </includes>
     </dependencySet>
     <!-- For consort.bndrun. -->
     <dependencySet>

@@ -5,6 +5,7 @@ import org.consort.Node;
 import org.consort.database.Database;
 import org.consort.database.Key;
 import org.consort.database.LockRequest;
+import org.consort.memory.Memory;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 
@@ -22,6 +23,8 @@ public final class CarelessHolder implements BundleActivator {
         service(context, Database.class)
                 .lock(LockRequest.exclusive("stock", Key.of("lamps")))
                 .join();
+        // The host does not import this package.
+        service(context, Memory.class);
         System.out.println("the holder has started");
     }
 

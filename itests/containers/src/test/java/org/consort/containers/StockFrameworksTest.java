@@ -1,0 +1,171 @@
+package org.consort.containers;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.consort.processes.Await;
+import org.consort.processes.NodeProcess;
+import org.consort.processes.ProcessCluster;
+import org.consort.processes.Program;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Follows the README and {@code docs/operations/other-containers.md}. {@code .ci/outside containers} adds Karaf. */
+class StockFrameworksTest {
+
+    private static final Path OSGI = Path.of(System.getProperty("consort.osgi", ""));
+
+    private static final Path STOCK = Path.of("target/stock").toAbsolutePath();
+    private static final String GUIDE = "docs/operations/other-containers.md";
+    private static final String BARE_FELIX = "mkdir bin; cp \"$STOCK\"/*felix.main* bin/felix.jar\n";
+
+    @TempDir
+    private Path folder;
+
+    private final ProcessCluster nodes = ProcessCluster.onLoopback();
+
+    @Test
+    void the_karaf_features_have_the_same_bundles() throws IOException {
+        List<String> listed = Pattern.compile(">mvn:[^/]+/([^<]+)<")
+                .matcher(Files.readString(OSGI.resolve("features.xml")))
+                .results()
+                .map(url -> url.group(1).replace("/jar/", "-").replace('/', '-') + ".jar")
+                .sorted()
+                .toList();
+        try (Stream<Path> jars = Files.list(OSGI.resolve("bundles"))) {
+            assertEquals(jars.map(jar -> jar.getFileName().toString()).sorted().toList(), listed);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void the_readme_leads_to_two_nodes_whose_row_survives_an_unrelated_bundle() throws Exception {
+        run("mkdir -p felix/bundle felix/conf; cd felix\n" + BARE_FELIX
+                + "cp \"$STOCK\"/*.jar bundle; rm bundle/*felix.main* bundle/org.eclipse*");
+        Path built = folder.resolve("distribution/container/osgi/target/quick");
+        Files.createSymbolicLink(Files.createDirectories(built).resolve("consort-osgi"), OSGI.toAbsolutePath());
+        run(step("README.md", "felix-install"));
+        run("sed -i 's/\\b7800\\b/%d/; s/\\b7801\\b/%d/' felix*/load/*"
+                .formatted(TestHome.freePort(), TestHome.freePort()));
+        String command = find("README.md", "Run `(java .*?)` in both folders");
+        Map<String, Console> both = Map.of("a", start("felix", command), "b", start("felix-b", command));
+
+        step("README.md", "felix-session")
+                .lines()
+                .forEach(line -> both.get(line.substring(0, 1)).type(line.substring(3)));
+        both.get("b").await("twelve");
+
+        run("for each in felix felix-b; do cp $(find '%s' -name '*felix.metatype*') $each/load; done"
+                .formatted(ConsortScript.distribution()));
+        for (Console node : both.values()) {
+            Await.until("Metatype runs", () -> node.type("lb -s").matches("(?s).*Active[^\n]*metatype.*"), node::log);
+            assertTrue(node.type("consort:db get stock chairs").contains("twelve"), node::log);
+            assertFalse(node.log().matches("(?s).*(leaves|ERROR|Exception).*"), node::log);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"felix, felix-cache", "equinox, configuration/org.eclipse.osgi"})
+    @Tag("full")
+    void a_group_changes_its_stack_and_keeps_its_data_when_the_cache_is_cleaned(String framework, String cache)
+            throws Exception {
+        run(BARE_FELIX + "cp \"$STOCK\"/org.eclipse* .\n" + step(GUIDE, framework + "-install") + "cd load\n"
+                + step(GUIDE, "configure"));
+        Console node = start(".", step(GUIDE, framework + "-start"));
+        node.type("consort:db create stock");
+        assertHoldsEndWithTheirBundle(node);
+        node.type("consort:stack set main quorum storage=durable --transport aeron");
+        node.type("consort:db put stock chairs twelve");
+        node.await("is out of date: the group runs on \"quorum{storage=durable} over aeron\"");
+        assertFalse(node.log().contains("ERROR"), node::log);
+
+        stop();
+        run("rm -r " + cache);
+        node = start(".", step(GUIDE, framework + "-start"));
+        assertTrue(node.type("consort:db get stock chairs").contains("twelve"), node::log);
+        assertFalse(Files.exists(folder.resolve("null")));
+    }
+
+    private void assertHoldsEndWithTheirBundle(Console node) throws Exception {
+        node.type("holder = installBundle " + Jars.carelessHolder(folder).toUri()
+                + "; $holder start; $holder stop; $holder start; $holder stop");
+        assertEquals(3, node.log().split("the holder has started", -1).length, node::log);
+    }
+
+    private record Console(NodeProcess process, Path output) {
+        /** Returns what is printed until the command has ended. */
+        String type(String line) {
+            int offset = log().length();
+            process.send(line + "\necho \"end\" \"at" + offset + "\"");
+            await("end at" + offset);
+            return log().substring(offset);
+        }
+
+        void await(String text) {
+            assertDoesNotThrow(() -> Await.until(text, () -> log().contains(text), this::log));
+        }
+
+        String log() {
+            return assertDoesNotThrow(() -> Files.readString(output, StandardCharsets.ISO_8859_1));
+        }
+    }
+
+    private Console start(String directory, String command) throws Exception {
+        Path output = Files.createTempFile(folder, "", ".log");
+        Console node = new Console(
+                nodes.start(shell("cd " + directory + "; exec " + command).outputTo(output)), output);
+        node.await("state=active");
+        node.type("consort:status --wait 50");
+        return node;
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.close();
+    }
+
+    private void run(String script) throws Exception {
+        shell(script).run().expect(0);
+    }
+
+    private Program shell(String script) throws IOException {
+        int port = TestHome.freePort();
+        return Program.of("sh", "-ec", script)
+                .in(folder)
+                .env("STOCK", STOCK)
+                .env("FELIX", folder.resolve("felix"))
+                .env("CONSORT_OSGI", OSGI)
+                .env("DATA", folder.resolve("data"))
+                .env("TCP_PORT", port)
+                .env("AERON_PORT", TestHome.freePort())
+                .env("SEEDS", "127.0.0.1:" + port)
+                .env("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1");
+    }
+
+    private static String step(String page, String name) throws IOException {
+        return find(page, "(?s)<!-- " + name + " -->\n```\\w*\n(.*?)```");
+    }
+
+    private static String find(String page, String pattern) throws IOException {
+        return Pattern.compile(pattern)
+                .matcher(Files.readString(Path.of("../..", page)))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
+    }
+}
