@@ -8,6 +8,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -102,9 +103,18 @@ class ConfigurationEditsTest extends ContainerFixture {
             append(home, NODE, "properties = zone=new-" + home.name());
             append(home, TCP, "port = " + home.port());
             append(home, GROUP, "protocol = quorum\nsuspicion.timeout.ms = 8000");
-            start(home).awaitOutput(MEMBERS, "new-" + home.name());
-            running.get(home).awaitOutput(MEMBERS, home.address());
-            running.get(home).awaitOutput(STATUS, "is out of date");
+            // File Install reads nothing until the start level is raised.
+            Files.writeString(
+                    home.folder().resolve("etc/container.properties"),
+                    "felix.fileinstall.noInitialDelay=false\nfelix.fileinstall.active.level=11\n",
+                    StandardOpenOption.APPEND);
+            EmbeddedContainer node = start(home);
+            node.awaitOutput(STATUS, NODE + ".cfg waits for File Install");
+            node.awaitOutput(STATUS, TCP + ".cfg waits for File Install");
+            node.shell("frameworklevel 11");
+            node.awaitOutput(MEMBERS, "new-" + home.name());
+            node.awaitOutput(MEMBERS, home.address());
+            node.awaitOutput(STATUS, "is out of date");
             awaitStack("ring over tcp");
         }
         awaitTimeout("PT8S");
