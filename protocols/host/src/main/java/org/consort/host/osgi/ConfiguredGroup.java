@@ -190,13 +190,16 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     }
 
     private void rejoin(Group group, StackRecord next) {
-        if (group.state() == Group.State.ACTIVE
+        // Also before the permit: a blocked member asks for none, and may be active a moment later.
+        boolean hadLastCopy = ConsortNode.hasLastCopy(group);
+        if (!hadLastCopy
+                && group.state() == Group.State.ACTIVE
                 && group.view().size() > 1
                 && !Blocking.join(
                         RejoinPermit.request(group).completeOnTimeout(false, REPLACE_SECONDS, TimeUnit.SECONDS))) {
             throw new PostponedException("this node's turn to rejoin the group");
         }
-        if (ConsortNode.hasLastCopy(group)) {
+        if (hadLastCopy || ConsortNode.hasLastCopy(group)) {
             throw new PostponedException("another member: this node has to rejoin the group, but it may have the only"
                     + " copy of its state. To apply the change now, and lose that state, restart the container");
         }
