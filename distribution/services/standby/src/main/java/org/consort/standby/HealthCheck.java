@@ -45,7 +45,7 @@ final class HealthCheck implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         if (running != null) {
             running.close();
         }

@@ -3,6 +3,7 @@ package org.consort.standby;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import org.consort.spi.Blocking;
 
 /** One run of a check or a fence. It runs in the background, because the lease must be renewed meanwhile. */
 final class ShellCommand implements AutoCloseable {
@@ -11,7 +12,7 @@ final class ShellCommand implements AutoCloseable {
     private final long deadlineMillis;
 
     ShellCommand(String command, Map<String, String> environment, long timeoutMillis) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder("sh", "-c", command)
+        ProcessBuilder builder = new ProcessBuilder("setsid", "sh", "-c", command)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.INHERIT);
         builder.environment().putAll(environment);
@@ -34,9 +35,17 @@ final class ShellCommand implements AutoCloseable {
         return process.isAlive() ? "timed out" : "exited with code " + process.exitValue();
     }
 
+    /** Kills it unless it has ended. A fence that was given up must not hit a machine later. */
     @Override
-    public void close() {
-        killTree(process);
+    public void close() throws IOException {
+        if (process.isAlive()) {
+            killTree(process);
+            // The tree lacks orphans, and children that were forked while it was listed. The process group has them.
+            Process kill = new ProcessBuilder("sh", "-c", "kill -s KILL -- -" + process.pid())
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            Blocking.join(kill.onExit());
+        }
     }
 
     static void killTree(Process process) {

@@ -144,6 +144,21 @@ class CandidateTest {
         assertFalse(Files.exists(folder.resolve("a")));
     }
 
+    @Test
+    void a_fence_that_is_given_up_leaves_no_process_behind() throws Exception {
+        Path pid = folder.resolve("pid");
+        ShellCommand fence =
+                new ShellCommand(inFolder("(sleep 600 2>&- & echo $! >new); mv new pid; sleep 600"), Map.of(), 1);
+        Await.until("the orphan runs", () -> Files.exists(pid));
+        ProcessHandle orphan =
+                ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).orElseThrow();
+
+        fence.close();
+
+        // A zombie counts as alive, but has no command.
+        Await.until("the orphan is dead", () -> orphan.info().command().isEmpty());
+    }
+
     /** Starts a daemon with a child that leaves its session, and returns that child. */
     private static ProcessHandle startDaemon(Guard guard) {
         assertEquals(Optional.empty(), guard.extend(Uptime.millis() + 120_000));
