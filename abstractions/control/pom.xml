@@ -36,6 +36,11 @@
       <artifactId>consort-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-processes</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

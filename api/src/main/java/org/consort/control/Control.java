@@ -27,8 +27,12 @@ public interface Control {
     /**
      * Registers the handler for a change type at this node, until the registration is closed. It stays registered when the node rejoins. If
      * the group has changed the type's state before, the handler first gets that state ({@link Handler#restore}) and the changes committed
-     * since. Closing does not block. The handler then gets its queued calls, a {@link ChangeHandler#rollback} for each undecided change that it
-     * has prepared, and a last {@link Handler#snapshot}, from which the next handler continues.
+     * since.
+     *
+     * <p>Closing waits until the handler has had its queued calls, a {@link ChangeHandler#rollback} for each undecided change that it has
+     * prepared, and a last {@link Handler#snapshot}, from which the next handler continues. You may then clear its state. The wait ends after
+     * 5 s; the next handler then restores the last checkpoint, and gets the changes since then again. Within a call for the same
+     * type, or of any {@link InlineHandler}, closing does not wait, and the last snapshot is the state that this call leaves.
      *
      * @param type 1 to 64 characters of {@code [A-Za-z0-9._-]}; names that begin with {@code consort.} are reserved
      * @throws IllegalArgumentException if the name is invalid

@@ -1,6 +1,8 @@
 package org.consort.control.machine;
 
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -19,6 +21,7 @@ final class HandlerExecutor {
     private final ConcurrentLinkedQueue<Step> ready = new ConcurrentLinkedQueue<>();
     private final AtomicInteger unhandled = new AtomicInteger();
     private final AtomicInteger unfinished = new AtomicInteger();
+    private final Map<Thread, String> runningTypes = new ConcurrentHashMap<>();
     private final ConflictQueue<Step> order = new ConflictQueue<>((a, b) -> a.scope.conflictsWith(b.scope));
 
     /**
@@ -34,6 +37,11 @@ final class HandlerExecutor {
     void postAfter(CompletableFuture<?> after, ChangeScope scope, Runnable body, Consumer<Runnable> workers) {
         unfinished.incrementAndGet();
         handle(new Step(after, scope, body, workers));
+    }
+
+    /** Whether the calling thread is running a step of this type. */
+    boolean isInStepOf(String type) {
+        return type.equals(runningTypes.get(Thread.currentThread()));
     }
 
     /** Number of steps that were posted and have not finished. */
@@ -97,9 +105,11 @@ final class HandlerExecutor {
     }
 
     private void run(Step step) {
+        runningTypes.put(Thread.currentThread(), step.scope.type());
         try {
             step.body.run();
         } finally {
+            runningTypes.remove(Thread.currentThread());
             step.finished = true;
             unfinished.decrementAndGet();
             handle(step);

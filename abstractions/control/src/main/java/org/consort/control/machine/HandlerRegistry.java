@@ -47,6 +47,8 @@ final class HandlerRegistry {
     private volatile boolean superseded;
     private volatile boolean distrusted;
     private volatile boolean stopped;
+    /** Completes when this state machine has stopped, and has posted its last steps. */
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
     HandlerRegistry(StateMachineContext context, LocalRegistry registry) {
         this.context = context;
@@ -109,7 +111,7 @@ final class HandlerRegistry {
 
     /** The handler will restore its own snapshot. */
     private void keepOwnState(RegisteredHandler registered) {
-        slot(registered.type()).detach(capture(registered.type(), registered.handler()));
+        slot(registered.type()).detach(capture(registered));
     }
 
     /** Attaches the handlers that were ahead. If the group's history does not contain theirs, they get the group's state. */
@@ -119,7 +121,17 @@ final class HandlerRegistry {
         waiting.forEach(registered -> follow(registered.type()));
     }
 
-    /** A handler was registered, or its registration was closed. Any thread. */
+    /** A registration was closed. Completes when its handler has had its last call. Any thread. */
+    CompletableFuture<?> closed(String type) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        context.execute(() -> {
+            follow(type);
+            registry.executor().post(ChangeScope.whole(type), () -> done.complete(true), this::work);
+        });
+        return CompletableFuture.anyOf(done, ended).thenCompose(either -> registry.rolledBack(type));
+    }
+
+    /** A handler was registered, or its state is ready. Any thread. */
     void registrationChanged(String type) {
         context.execute(() -> follow(type));
     }
@@ -133,6 +145,7 @@ final class HandlerRegistry {
     void stop() {
         stopped = true;
         rollBackUndecided();
+        ended.complete(true);
     }
 
     /** Executes an inline change. The submitter gets the result, or the reason for the failure. */
@@ -170,7 +183,9 @@ final class HandlerRegistry {
         change.preparer(registered);
         ChangeExecution execution = change.execution();
         post(change.proposal().scope(), () -> {
-            if (!superseded && !stopped) {
+            if (registered.isReleased()) {
+                answer.accept(TargetAnswer.failed("the handler on member " + self.name() + " was closed"));
+            } else if (!superseded && !stopped) {
                 registered.prepared().put(change.index(), execution);
                 answer.accept(prepared(handler, execution));
             }
@@ -188,17 +203,21 @@ final class HandlerRegistry {
         if (registered.handler() instanceof InlineHandler) {
             deliver(registered, change);
         } else {
-            post(scope, scope.type(), () -> deliver(registered, change));
+            post(scope, registered, () -> deliver(registered, change));
         }
     }
 
     /** The submitter may have had the other kind of handler. The change is part of the state all the same. */
     private void deliver(RegisteredHandler registered, CommittedChange change) {
         ChangeExecution execution = change.execution();
+        boolean wasPrepared = registered.prepared().remove(execution.receipt().index()) != null;
+        if (registered.isReleased() && !wasPrepared) {
+            // The next handler gets it from the backlog.
+            return;
+        }
         if (registered.handler() instanceof InlineHandler inline) {
             run(inline, execution);
         } else if (registered.handler() instanceof ChangeHandler voted) {
-            registered.prepared().remove(execution.receipt().index());
             voted.commit(
                     execution, change.decision().orElseGet(() -> withoutVote(execution, Decision.Status.COMMITTED)));
         }
@@ -207,7 +226,7 @@ final class HandlerRegistry {
     /** Lets the handler that has prepared a change roll it back, unless it already has. */
     void rollback(PendingChange change, Decision decision) {
         ChangeScope scope = change.proposal().scope();
-        change.preparer().ifPresent(preparer -> post(scope, scope.type(), () -> undo(preparer, decision)));
+        change.preparer().ifPresent(preparer -> post(scope, preparer, () -> undo(preparer, decision)));
     }
 
     private static void undo(RegisteredHandler preparer, Decision decision) {
@@ -235,7 +254,7 @@ final class HandlerRegistry {
         Runnable step = () -> {
             for (ChangeExecution execution :
                     registered.prepared().descendingMap().values()) {
-                guard(type, () -> undo(registered, withoutVote(execution, Decision.Status.ROLLED_BACK)));
+                guard(registered, () -> undo(registered, withoutVote(execution, Decision.Status.ROLLED_BACK)));
             }
             done.complete(true);
         };
@@ -256,9 +275,9 @@ final class HandlerRegistry {
     List<SavedHandlerState> save() {
         List<SavedHandlerState> saved = new ArrayList<>();
         slots.forEach((type, slot) -> {
-            if (slot.handler().isPresent()) {
-                Handler handler = slot.handler().get();
-                saved.add(new SavedHandlerState(type, Optional.of(capture(type, handler)), List.of()));
+            if (slot.registered().isPresent()) {
+                saved.add(new SavedHandlerState(
+                        type, Optional.of(capture(type)), List.of(), Optional.of(slot.kept(type))));
             } else if (!slot.isBare()) {
                 // An empty slot only means that this member has looked the type up, so it is not part of the state.
                 saved.add(slot.kept(type));
@@ -292,7 +311,7 @@ final class HandlerRegistry {
         }
         slot.registered().ifPresent(closed -> {
             rollBackUndecided(closed);
-            slot.detach(capture(type, closed.handler()));
+            slot.detach(capture(closed));
         });
         wanted.filter(registered -> !ahead.contains(registered)).ifPresent(registered -> attach(slot, registered));
     }
@@ -315,10 +334,10 @@ final class HandlerRegistry {
         // One step, because the backlog may be much longer than the limit of steps.
         Runnable catchUp = () -> {
             SavedHandlerState usable = kept.usable();
-            guard(type, () -> restore(handler, usable.state().or(() -> empty)));
+            guard(registered, () -> restore(handler, usable.state().or(() -> empty)));
             usable.backlog().stream()
                     .takeWhile(change -> !isDiscarded())
-                    .forEach(change -> guard(type, () -> deliver(registered, change)));
+                    .forEach(change -> guard(registered, () -> deliver(registered, change)));
         };
         if (handler instanceof InlineHandler) {
             catchUp.run();
@@ -332,17 +351,24 @@ final class HandlerRegistry {
     /** The state of a type after the changes that are committed so far. Fails if this member has no handler for it. */
     CompletableFuture<byte[]> capture(String type) {
         return slot(type)
-                .handler()
-                .map(handler -> capture(type, handler))
+                .registered()
+                .map(this::capture)
                 .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException("it was closed")));
     }
 
-    private CompletableFuture<byte[]> capture(String type, Handler handler) {
+    private CompletableFuture<byte[]> capture(RegisteredHandler registered) {
+        String type = registered.type();
+        Handler handler = registered.handler();
         CompletableFuture<byte[]> state = new CompletableFuture<>();
         Runnable take = () -> {
             try {
                 ByteBuffer bytes = resultOf(handler.snapshot());
-                state.complete(new ByteWriter(bytes.remaining()).putRaw(bytes).toBytes());
+                byte[] copy = new ByteWriter(bytes.remaining()).putRaw(bytes).toBytes();
+                if (registered.isReleased()) {
+                    state.completeExceptionally(new IllegalStateException("it was closed"));
+                } else {
+                    state.complete(copy);
+                }
             } catch (Throwable e) {
                 counters.handlerFailures.increment();
                 state.completeExceptionally(e);
@@ -392,12 +418,12 @@ final class HandlerRegistry {
         return returned == null ? Handler.EMPTY : returned;
     }
 
-    private void post(ChangeScope scope, String type, Runnable step) {
+    private void post(ChangeScope scope, RegisteredHandler registered, Runnable step) {
         int unfinished = registry.executor().unfinished();
         if (unfinished > 2 * Limits.STEPS) {
             eject("its handlers are " + unfinished + " steps behind the group");
         }
-        post(scope, () -> guard(type, step));
+        post(scope, () -> guard(registered, step));
     }
 
     private void post(ChangeScope scope, Runnable step) {
@@ -421,13 +447,15 @@ final class HandlerRegistry {
     }
 
     /** A handler that fails where it must not has lost the group's state. The member asks to be ejected and fetches the state again. */
-    private void guard(String type, Runnable step) {
+    private void guard(RegisteredHandler registered, Runnable step) {
         try {
             step.run();
         } catch (Throwable e) {
             counters.handlerFailures.increment();
-            eject("handler of change type '" + type + "' failed in a step that must not "
-                    + "fail, so this member's state can't be trusted: " + e);
+            if (!registered.isReleased()) {
+                eject("handler of change type '" + registered.type() + "' failed in a step that must not "
+                        + "fail, so this member's state can't be trusted: " + e);
+            }
         }
     }
 

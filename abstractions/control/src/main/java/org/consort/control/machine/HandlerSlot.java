@@ -35,7 +35,7 @@ final class HandlerSlot {
     }
 
     Optional<Handler> handler() {
-        return registered.map(RegisteredHandler::handler);
+        return registered.filter(open -> !open.isReleased()).map(RegisteredHandler::handler);
     }
 
     Optional<RegisteredHandler> registered() {
@@ -60,7 +60,7 @@ final class HandlerSlot {
         handedOver = backlog.size();
     }
 
-    /** State and backlog while there is no handler. */
+    /** The state and backlog that this member has without asking its present handler. */
     SavedHandlerState kept(String type) {
         SavedHandlerState logged = new SavedHandlerState(type, state, backlog);
         return handover.isEmpty()

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.consort.Outcome;
 import org.consort.Registration;
 import org.consort.control.Decision;
@@ -16,12 +17,17 @@ import org.consort.control.Handler;
 import org.consort.control.Result;
 import org.consort.models.ModelRegistry;
 import org.consort.models.PendingCallers;
+import org.consort.spi.Blocking;
+import org.consort.spi.ThreadRole;
+import org.consort.spi.model.AwaitedRegistration;
 
 /**
  * What one node keeps for a group across its state machines: registered handlers and rules, callers that wait for changes,
  * and the order in which user code runs. Any thread.
  */
 final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCounters> {
+
+    private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final HandlerExecutor executor = new HandlerExecutor();
     private final Map<String, RegisteredHandler> handlers = new ConcurrentHashMap<>();
@@ -74,11 +80,22 @@ final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCoun
         // Notify after the handler is in the map: a state machine that starts to serve in between finds it there, and
         // attaching it twice does no harm.
         serving().ifPresent(machine -> machine.handlers().registrationChanged(type));
-        return () -> {
-            if (handlers.remove(type, registered)) {
-                serving().ifPresent(machine -> machine.handlers().registrationChanged(type));
-            }
-        };
+        return new AwaitedRegistration(() -> close(registered), registered.released());
+    }
+
+    private void close(RegisteredHandler registered) {
+        String type = registered.type();
+        if (handlers.remove(type, registered)) {
+            var unused = serving()
+                    .<CompletableFuture<?>>map(machine -> machine.handlers().closed(type))
+                    .orElse(HandlerExecutor.NOW)
+                    .thenRun(() -> registered.released().complete(true));
+        }
+        // A handler can't wait for itself.
+        if (!ThreadRole.EVENT_LOOP.isCurrent() && !executor.isInStepOf(type)) {
+            Blocking.awaitUninterruptibly(registered.released(), CLOSE_NANOS);
+            registered.released().complete(true);
+        }
     }
 
     /** See {@link org.consort.control.Control#register(String, org.consort.control.DecisionFunction)}. */

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
  * @param state the handler's snapshot; steps of the handler that were decided before that index may have to run first. Empty
  *     if there never was a handler.
  * @param backlog changes that were committed since, oldest first
- * @param fallback an older state with a longer backlog, in case a closed handler can't return its snapshot
+ * @param fallback an older state with a longer backlog, in case the handler is closed first, or can't return its snapshot
  */
 record SavedHandlerState(
         String type,

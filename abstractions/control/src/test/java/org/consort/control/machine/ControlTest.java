@@ -72,7 +72,7 @@ class ControlTest {
     @Test
     void tells_a_type_missing_at_a_target_as_a_failed_result() {
         TestMember a = log.get("a");
-        var registration = a.control().register("only-at-a", new Recorder(Recorder.LOOSE, "a"));
+        var registration = a.register("only-at-a", new Recorder(Recorder.LOOSE, "a"));
         Decision decision = decide(Change.of("only-at-a", "x").decidedBy(CommitRule.any()));
         registration.close();
 
@@ -340,7 +340,7 @@ class ControlTest {
         alone.settle();
         var control = alone.get("a").control();
         InlineHandler handler = execution -> Handler.EMPTY;
-        var first = control.register("first", handler);
+        var first = alone.get("a").register("first", handler);
         for (int i = 1; i < Limits.TYPES; i++) {
             control.register("type" + i, handler);
         }

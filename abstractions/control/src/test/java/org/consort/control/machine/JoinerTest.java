@@ -2,12 +2,10 @@ package org.consort.control.machine;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -109,20 +107,12 @@ class JoinerTest {
                         saved.types().get(1).state().orElseThrow().join())));
     }
 
-    /** The host reports this reason at the sponsor and at the joiner. */
     @Test
-    void a_snapshot_fails_with_the_reason_of_a_handler_until_that_works_again() {
+    void a_joiner_gets_the_logged_changes_if_the_sponsors_handler_cannot_return_its_state() {
         both("one");
         TestMember sponsor = log.get("a");
         sponsor.handler(Recorder.LEDGER).snapshotFails = true;
 
-        var snapshot = sponsor.machine.snapshot();
-        log.settle();
-        String why = assertThrows(IOException.class, () -> snapshot.writeTo(OutputStream.nullOutputStream()))
-                .toString();
-        assertTrue(why.contains(Recorder.LEDGER) && why.contains("planted"), why);
-
-        sponsor.handler(Recorder.LEDGER).snapshotFails = false;
         TestMember joiner = log.join("c", sponsor);
         Recorder.registerAll(joiner);
         log.settle();

@@ -11,6 +11,7 @@ import org.consort.Registration;
 import org.consort.control.ChangeExecution;
 import org.consort.control.ChangeHandler;
 import org.consort.control.Decision;
+import org.consort.control.Handler;
 import org.consort.control.InlineHandler;
 
 /**
@@ -52,7 +53,7 @@ final class Recorder implements ChangeHandler {
     static Registration register(TestMember member, String type) {
         Recorder recorder = new Recorder(type, member.self().name());
         member.handlers.put(type, recorder);
-        recorder.registration = member.control().register(type, type.equals(LINES) ? recorder.inline() : recorder);
+        recorder.registration = member.register(type, recorder.handler());
         return recorder.registration;
     }
 
@@ -109,6 +110,10 @@ final class Recorder implements ChangeHandler {
         unpaired += prepared.size();
         committed.clear();
         committed.addAll(state.hasRemaining() ? List.of(text(state).split("\n")) : List.of());
+    }
+
+    Handler handler() {
+        return type.equals(LINES) ? inline() : this;
     }
 
     private InlineHandler inline() {

@@ -43,7 +43,7 @@ class RejoinTest {
     @Test
     void a_registration_of_a_former_incarnation_can_be_closed_and_replaced() {
         TestMember c = log.get("c");
-        var registration = c.control().register("mine", new Recorder(Recorder.LEDGER, "c"));
+        var registration = c.register("mine", new Recorder(Recorder.LEDGER, "c"));
         rejoin("c");
         assertThrows(
                 IllegalStateException.class, () -> c.control().register("mine", new Recorder(Recorder.LEDGER, "c")));

@@ -11,7 +11,10 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.Receipt;
+import org.consort.Registration;
 import org.consort.control.Control;
+import org.consort.control.Handler;
+import org.consort.spi.ThreadRole;
 import org.consort.testkit.abstraction.ModelNode;
 import org.consort.testkit.abstraction.StubGroup;
 
@@ -76,6 +79,12 @@ final class TestMember extends ModelNode<ControlStateMachine> {
 
     Recorder handler(String type) {
         return Objects.requireNonNull(handlers.get(type), type);
+    }
+
+    /** Closing the result does not wait, because the test's thread is also the group's. */
+    Registration register(String type, Handler handler) {
+        Registration registration = control().register(type, handler);
+        return () -> ThreadRole.EVENT_LOOP.run(registration::close);
     }
 
     Control control() {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.consort.Outcome;
 import org.consort.Registration;
+import org.consort.spi.model.AwaitedRegistration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +44,7 @@ public final class ModelProxy implements InvocationHandler {
             synchronized (registrations) {
                 registrations.remove(this);
                 last = present;
-                present = Optional.empty();
+                present = last.filter(AwaitedRegistration.class::isInstance);
             }
             last.ifPresent(Registration::close);
         }

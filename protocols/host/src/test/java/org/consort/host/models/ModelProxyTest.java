@@ -4,11 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
+import org.consort.Registration;
+import org.consort.spi.model.AwaitedRegistration;
 import org.junit.jupiter.api.Test;
 
 /** The object that users hold of a model's API, while versions of the model come and go. */
@@ -34,6 +38,10 @@ class ModelProxyTest {
         int size();
     }
 
+    public interface Registers {
+        Registration register(Registration result);
+    }
+
     private static final Outcome.NotExecuted<?> BUSY = new Outcome.NotExecuted<>(Outcome.Reason.BUSY, "being updated");
 
     private static Api of(String version) {
@@ -55,6 +63,25 @@ class ModelProxyTest {
         assertEquals("two", kept.get());
         assertEquals("version two", held.named());
         assertSame(held, proxy.proxy());
+    }
+
+    @Test
+    void only_an_awaited_registration_is_closed_again_and_only_until_it_has_ended() {
+        Registers model = result -> result;
+        Registers held = (Registers)
+                ModelProxy.of("test", Registers.class, model).orElseThrow().proxy();
+        List<String> closed = new ArrayList<>();
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        List<Registration> both = List.of(
+                held.register(() -> closed.add("plain")),
+                held.register(new AwaitedRegistration(() -> closed.add("awaited"), ended)));
+
+        both.forEach(Registration::close);
+        both.forEach(Registration::close);
+        ended.complete(true);
+        both.forEach(Registration::close);
+
+        assertEquals(List.of("plain", "awaited", "awaited"), closed);
     }
 
     @Test
