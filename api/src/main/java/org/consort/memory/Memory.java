@@ -84,9 +84,9 @@ public interface Memory {
      * cancel or complete the future itself, not one that depends on it. The party no longer counts once its withdrawal, or this member's
      * next arrival, is in the log.
      *
-     * <p>Rejected with {@link MemoryError#PARTY_LEFT} if a member has left the view that waited at this barrier, or that passed it with this
-     * node the last time. Until this node has passed the barrier, any member may be a party: after one has left, the call is rejected if the
-     * barrier does not open within 5 s. The rejection is not repeated: arrive again to wait for a replacement.
+     * <p>Rejected with {@link MemoryError#PARTY_LEFT} within about 5 s if a party's member has left this node's view. The parties are those that
+     * wait, and those with which this node last passed the barrier. If it has not passed it yet, or not since a party left, any member
+     * counts as one. Arrive again to wait for a replacement. Each call is a new party, and is rejected in turn; a {@link Session} is rejected only once.
      *
      * <p>{@link Session#awaitBarrier} releases what the session has written before it waits.
      *

@@ -15,6 +15,7 @@ import org.consort.RejectedException;
 import org.consort.spi.Blocking;
 import org.consort.spi.ValueFuture;
 import org.consort.spi.memory.AtomicOperation;
+import org.consort.spi.memory.BarrierParty;
 import org.consort.spi.memory.MemoryBackend;
 import org.consort.spi.memory.ReleasedWrites;
 
@@ -47,6 +48,7 @@ public final class Session {
     private final Memory memory;
     private final MemoryBackend backend;
     private final LongSupplier nanoTime;
+    private final BarrierParty party = new BarrierParty();
     private final StoreBuffer own = new StoreBuffer();
     private final List<CompletableFuture<?>> replies = new ArrayList<>();
     /** The open arrivals at barriers that followed a release, by the futures that their callers have. */
@@ -144,6 +146,9 @@ public final class Session {
      * Releases, and if that and all pending releases of this session succeed, waits at a barrier; see {@link Memory#awaitBarrier}. A party that passes sees everything
      * that the other parties released before they arrived.
      *
+     * <p>After {@link MemoryError#PARTY_LEFT}, no barrier rejects this session for the same departure again. So the next call waits for a
+     * replacement for as long as it takes, or until another member leaves.
+     *
      * @throws IllegalArgumentException if the name or the number of parties is invalid; then nothing is released
      */
     public CompletableFuture<BarrierResult> awaitBarrier(String name, int parties) {
@@ -159,7 +164,7 @@ public final class Session {
         });
         CompletableFuture<Outcome<Long>> release = releaseAll();
         if (release.isDone() && Blocking.join(release).isDone()) {
-            return memory.awaitBarrier(name, parties);
+            return backend.awaitBarrier(name, parties, party);
         }
         CompletableFuture<Outcome<BarrierResult>> passed = release.newIncompleteFuture();
         var unused = release.thenAccept(released -> {
@@ -178,9 +183,9 @@ public final class Session {
     }
 
     private void arrive(String name, int parties, CompletableFuture<Outcome<BarrierResult>> passed) {
-        CompletableFuture<Outcome<BarrierResult>> arrival = Outcome.of(memory.awaitBarrier(name, parties));
+        CompletableFuture<Outcome<BarrierResult>> arrival = Outcome.of(backend.awaitBarrier(name, parties, party));
         arrivals.put(passed, arrival);
-        var unused = arrival.thenAccept(passed::complete);
+        var unused = arrival.thenAccept(reply -> party.reply(passed, reply));
         var unusedToo = passed.whenComplete((reply, gaveUp) -> {
             arrival.cancel(false);
             arrivals.remove(passed);

@@ -3,6 +3,7 @@ package org.consort.spi.memory;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.NotExecutedException;
+import org.consort.memory.BarrierResult;
 
 /** The operations that a session needs. Every {@link org.consort.memory.Memory} also implements this interface. Thread-safe. */
 public interface MemoryBackend {
@@ -22,6 +23,9 @@ public interface MemoryBackend {
      * @return the bits of the number before the atomic operation, or 0 if there is no such operation
      */
     CompletableFuture<Long> publish(ReleasedWrites writes);
+
+    /** Like {@link org.consort.memory.Memory#awaitBarrier}, but does not report a departure that the party has acknowledged. */
+    CompletableFuture<BarrierResult> awaitBarrier(String name, int parties, BarrierParty party);
 
     /** Creates a future of this group; see {@link org.consort.spi.model.StateMachineContext#future}. */
     CompletableFuture<?> future();

@@ -72,7 +72,6 @@ class GuideExamplesTest {
         }
 
         assertEquals("the middle has " + rod[16] + " degrees", runAndKill("memory", "computed step 150"));
-        assertTrue(printed().contains("waits for a replacement"), printed());
         assertEquals(1, find("member-0 computed step 100", printed()).size(), "the replacement started over");
     }
 

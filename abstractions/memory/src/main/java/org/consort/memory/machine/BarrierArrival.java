@@ -2,6 +2,7 @@ package org.consort.memory.machine;
 
 import java.util.Optional;
 import org.consort.MemberId;
+import org.consort.spi.memory.BarrierParty;
 
 /** A party that waits at a barrier. */
 final class BarrierArrival {
@@ -37,9 +38,14 @@ final class BarrierArrival {
         caller = here;
     }
 
+    /** The party of the caller that still waits for it. */
+    Optional<BarrierParty> party() {
+        return caller.filter(waiting -> !waiting.future().isDone()).map(BarrierCallers.Caller::party);
+    }
+
     /** Whether a caller still waits for it. */
     boolean hasCaller() {
-        return caller.filter(waiting -> !waiting.future().isDone()).isPresent();
+        return party().isPresent();
     }
 
     /** Whether the caller has completed its future itself, for example by a timeout. */

@@ -9,18 +9,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.Outcome;
 import org.consort.memory.BarrierResult;
+import org.consort.spi.memory.BarrierParty;
 
 /** The callers of this node that wait at barriers, or whose arrival is on its way to the log. Thread-safe. */
 final class BarrierCallers {
 
     /** @param token identifies the caller in the entry with which it arrives */
-    record Caller(String barrier, long token, CompletableFuture<Outcome<BarrierResult>> future) {}
+    record Caller(String barrier, long token, BarrierParty party, CompletableFuture<Outcome<BarrierResult>> future) {}
 
     private final AtomicLong tokens = new AtomicLong();
     private final Map<String, Map<Long, Caller>> byBarrier = new ConcurrentHashMap<>();
 
-    Caller add(String barrier, CompletableFuture<Outcome<BarrierResult>> future) {
-        Caller caller = new Caller(barrier, tokens.incrementAndGet(), future);
+    Caller add(String barrier, BarrierParty party, CompletableFuture<Outcome<BarrierResult>> future) {
+        Caller caller = new Caller(barrier, tokens.incrementAndGet(), party, future);
         byBarrier.compute(barrier, (name, known) -> {
             Map<Long, Caller> callers = known == null ? new ConcurrentHashMap<>() : known;
             callers.put(caller.token(), caller);

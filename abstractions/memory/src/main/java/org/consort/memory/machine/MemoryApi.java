@@ -23,6 +23,7 @@ import org.consort.models.Names;
 import org.consort.models.Responses;
 import org.consort.spi.CallbackFuture;
 import org.consort.spi.ValueFuture;
+import org.consort.spi.memory.BarrierParty;
 import org.consort.spi.memory.MemoryBackend;
 import org.consort.spi.memory.RegionView;
 import org.consort.spi.memory.ReleasedWrites;
@@ -83,6 +84,11 @@ final class MemoryApi implements Memory, MemoryBackend {
 
     @Override
     public CompletableFuture<BarrierResult> awaitBarrier(String name, int parties) {
+        return awaitBarrier(name, parties, new BarrierParty());
+    }
+
+    @Override
+    public CompletableFuture<BarrierResult> awaitBarrier(String name, int parties, BarrierParty party) {
         Names.check("name", name);
         if (parties < 1 || parties > BarrierResult.MAX_PARTIES) {
             throw new IllegalArgumentException(
@@ -94,7 +100,7 @@ final class MemoryApi implements Memory, MemoryBackend {
         }
         CompletableFuture<Outcome<BarrierResult>> passed = at.get().context().future();
         BarrierCallers callers = registry.barrierCallers();
-        BarrierCallers.Caller caller = callers.add(name, passed);
+        BarrierCallers.Caller caller = callers.add(name, party, passed);
         // A party that gives up and arrives again must not count twice. Its withdrawal may come later than this entry.
         var unused = at.get()
                 .context()

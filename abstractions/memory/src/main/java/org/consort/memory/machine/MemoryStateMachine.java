@@ -163,7 +163,7 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
         if (passed.isEmpty()) {
             if (entry.isLocal()) {
                 registry.barrierCallers().find(name, token).ifPresent(caller -> attach(caller, arrival));
-                lossDetector.waits(name, parties, arrival);
+                lossDetector.waits(name, parties);
             }
             return Responses.waiting();
         }
@@ -210,16 +210,27 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
     private void removeOwn(Entry entry, String barrier, Predicate<BarrierArrival> which) {
         state.barriers()
                 .remove(barrier, arrival -> arrival.member().equals(entry.sender()) && which.test(arrival))
-                .forEach(arrival -> replyTo(
-                        arrival,
-                        lossDetector
-                                .withdrawn(arrival)
-                                .orElseGet(() ->
+                .forEach(arrival -> lossDetector
+                        .remove(arrival)
+                        .ifPresentOrElse(
+                                loss -> reject(arrival, loss),
+                                () -> replyTo(
+                                        arrival,
                                         new Outcome.Unknown<>("its arrival at '" + barrier + "' was abandoned"))));
     }
 
+    private void reject(BarrierArrival arrival, PartyLossDetector.Loss loss) {
+        arrival.takeCaller().ifPresent(caller -> {
+            registry.barrierCallers().remove(caller);
+            context().complete(() -> {
+                caller.party().acknowledge(loss.departed());
+                caller.party().reply(caller.future(), loss.rejection());
+            });
+        });
+    }
+
     private void replyTo(BarrierArrival arrival, Outcome<BarrierResult> reply) {
-        lossDetector.forget(arrival);
+        lossDetector.remove(arrival);
         arrival.takeCaller().ifPresent(caller -> {
             registry.barrierCallers().remove(caller);
             context().complete(() -> caller.future().complete(reply));
@@ -244,7 +255,7 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
 
     @Override
     public void alarm(long token) {
-        lossDetector.alarm();
+        lossDetector.alarm(state.barriers().all());
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.View;
@@ -15,25 +16,27 @@ import org.consort.spi.model.StateMachineContext;
 
 /**
  * Withdraws this member's arrivals from barriers that have lost a party. The decision is local, but the withdrawal is a log entry. So a caller
- * either passes or is rejected, and a barrier never opens with a rejected party. Group's thread.
+ * either passes or is rejected, and a barrier never opens with a rejected party.
+ *
+ * <p>Parties are anonymous, so this detector can't be both complete and accurate. It is complete: unless all known parties of a barrier are still
+ * members, each departure is reported to each waiting party. The party thereby acknowledges it, as with {@code MPI_Comm_failure_ack} in ULFM
+ * (Bland et al., 2013). Group's thread.
  */
 final class PartyLossDetector {
 
     /** How long a barrier may take to open if it is unknown whether the member that left was a party. */
     static final int GRACE_SECONDS = 5;
 
-    /** @param secondsLeft until the arrival is withdrawn; 0 once the withdrawal is submitted */
-    private record Loss(String barrier, int parties, MemberId member, boolean isCertain, int secondsLeft) {
-
-        Loss aSecondLater() {
-            return new Loss(barrier, parties, member, isCertain, secondsLeft - 1);
-        }
-    }
+    /** @param departed the last member that had left when the arrival was withdrawn */
+    record Loss(MemberId departed, Outcome<BarrierResult> rejection) {}
 
     private final StateMachineContext context;
     private final MemberId self;
     private final KnownParties known;
     private final Map<BarrierArrival, Loss> losses = new LinkedHashMap<>();
+    /** The seconds until the next check of each barrier in doubt. They outlast an arrival, so a caller with a shorter timeout is told too. */
+    private final Map<String, Integer> graces = new LinkedHashMap<>();
+
     private boolean isTimerSet;
 
     PartyLossDetector(StateMachineContext context, MemberId self, KnownParties known) {
@@ -47,77 +50,96 @@ final class PartyLossDetector {
         if (!view.contains(self)) {
             return;
         }
-        known.enter(view);
+        Map<Barriers.Barrier, MemberId> lost = new LinkedHashMap<>();
         for (Barriers.Barrier barrier : barriers) {
-            Optional<MemberId> lost = barrier.arrivals().stream()
-                    .map(BarrierArrival::member)
+            Stream.concat(
+                            barrier.arrivals().stream().map(BarrierArrival::member),
+                            known.of(barrier.name(), barrier.parties()).stream())
                     .filter(member -> !view.contains(member))
                     .findFirst()
-                    .or(() -> known.lostParty(barrier.name(), barrier.parties()));
-            barrier.arrivals().forEach(arrival -> check(barrier.name(), barrier.parties(), arrival, lost));
+                    .ifPresent(member -> lost.put(barrier, member));
         }
+        known.enter(view);
+        lost.forEach((barrier, member) -> {
+            known.forget(barrier.name(), barrier.parties());
+            reject(barrier, member, "was");
+        });
+        barriers.stream()
+                .filter(PartyLossDetector::hasCaller)
+                .forEach(barrier -> waits(barrier.name(), barrier.parties()));
     }
 
-    /** A party of this member has begun to wait. */
-    void waits(String barrier, int parties, BarrierArrival arrival) {
-        check(barrier, parties, arrival, known.lostParty(barrier, parties));
+    /** A party of this member waits. */
+    void waits(String barrier, int parties) {
+        if (isInDoubt(barrier, parties)) {
+            // A timer that is already set expires in less than a second.
+            graces.putIfAbsent(barrier, GRACE_SECONDS + (isTimerSet ? 1 : 0));
+            setTimer();
+        }
     }
 
     /** A barrier has opened for these parties. */
     void passed(String barrier, List<BarrierArrival> arrivals) {
+        graces.remove(barrier);
         List<MemberId> parties = arrivals.stream().map(BarrierArrival::member).toList();
         if (parties.contains(self)) {
             known.passed(barrier, parties);
+        } else {
+            known.forget(barrier, parties.size());
         }
     }
 
-    /** An arrival was withdrawn. Returns the rejection for its caller, if the reason is a lost party. */
-    Optional<Outcome<BarrierResult>> withdrawn(BarrierArrival arrival) {
-        Loss loss = losses.get(arrival);
-        if (loss == null || !arrival.hasCaller()) {
-            return Optional.empty();
-        }
-        known.reported(loss.barrier(), loss.parties(), self.name());
-        return Optional.of(new Outcome.Rejected<>(
-                MemoryError.PARTY_LEFT,
-                "member '" + loss.member().name() + "' left the group, and "
-                        + (loss.isCertain() ? "was" : "may have been") + " a party of barrier '" + loss.barrier()
-                        + "': arrive again to wait for the missing parties"));
-    }
-
-    /** An arrival no longer waits. */
-    void forget(BarrierArrival arrival) {
-        losses.remove(arrival);
+    /** An arrival no longer waits. Returns the loss for which its withdrawal was submitted, if any. */
+    Optional<Loss> remove(BarrierArrival arrival) {
+        return Optional.ofNullable(losses.remove(arrival));
     }
 
     /** The timer has expired. */
-    void alarm() {
+    void alarm(Collection<Barriers.Barrier> barriers) {
         isTimerSet = false;
-        losses.replaceAll((arrival, loss) -> loss.secondsLeft() == 0 ? loss : schedule(arrival, loss.aSecondLater()));
+        graces.replaceAll((barrier, seconds) -> seconds - 1);
+        for (Barriers.Barrier barrier : barriers) {
+            if (graces.remove(barrier.name(), 0)
+                    && hasCaller(barrier)
+                    && isInDoubt(barrier.name(), barrier.parties())) {
+                reject(barrier, known.departed().orElseThrow(), "may have been");
+                graces.put(barrier.name(), GRACE_SECONDS);
+            }
+        }
+        graces.values().removeIf(seconds -> seconds == 0);
+        setTimer();
     }
 
-    private void check(String barrier, int parties, BarrierArrival arrival, Optional<MemberId> lost) {
-        if (!arrival.hasCaller()) {
-            return;
-        }
-        if (lost.isPresent()) {
-            losses.put(arrival, schedule(arrival, new Loss(barrier, parties, lost.get(), true, 0)));
-        } else if (!losses.containsKey(arrival)) {
-            // A timer that is already set expires in less than a second.
-            int seconds = GRACE_SECONDS + (isTimerSet ? 1 : 0);
-            known.possiblyLostParty(barrier, parties)
-                    .ifPresent(member ->
-                            losses.put(arrival, schedule(arrival, new Loss(barrier, parties, member, false, seconds))));
+    private boolean isInDoubt(String barrier, int parties) {
+        return known.departed().isPresent() && known.of(barrier, parties).isEmpty();
+    }
+
+    private static boolean hasCaller(Barriers.Barrier barrier) {
+        return barrier.arrivals().stream().anyMatch(BarrierArrival::hasCaller);
+    }
+
+    /** Withdraws the callers that have not acknowledged the last departure. */
+    private void reject(Barriers.Barrier barrier, MemberId member, String verb) {
+        Loss loss = new Loss(
+                known.departed().orElse(member),
+                new Outcome.Rejected<>(
+                        MemoryError.PARTY_LEFT,
+                        "member '" + member.name() + "' left the group, and " + verb + " a party of barrier '"
+                                + barrier.name() + "': arrive again to wait for the missing parties"));
+        for (BarrierArrival arrival : barrier.arrivals()) {
+            if (arrival.party()
+                            .filter(party -> !party.hasAcknowledged(loss.departed()))
+                            .isPresent()
+                    && losses.put(arrival, loss) == null) {
+                context.submitUntilOrdered(RequestCodec.abandon(barrier.name(), arrival.index()));
+            }
         }
     }
 
-    private Loss schedule(BarrierArrival arrival, Loss loss) {
-        if (loss.secondsLeft() == 0) {
-            context.submitUntilOrdered(RequestCodec.abandon(loss.barrier(), arrival.index()));
-        } else if (!isTimerSet) {
+    private void setTimer() {
+        if (!isTimerSet && !graces.isEmpty()) {
             isTimerSet = true;
             context.callAfter(TimeUnit.SECONDS.toNanos(1), 0);
         }
-        return loss;
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,8 +15,12 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.memory.BarrierResult;
+import org.consort.memory.Memory;
 import org.consort.memory.MemoryError;
+import org.consort.memory.Session;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A barrier of three parties in a group of four, while members leave. */
 class LostPartiesTest {
@@ -23,6 +28,7 @@ class LostPartiesTest {
     private static final int GRACE = PartyLossDetector.GRACE_SECONDS;
 
     private final Cluster cluster = new Cluster(4);
+    private final Map<Memory, Session> sessions = new HashMap<>();
 
     @Test
     void a_death_between_barriers_rejects_each_party_once_and_a_replacement_continues() {
@@ -31,7 +37,7 @@ class LostPartiesTest {
         cluster.crash(2);
         assertRejected(early);
         var first = arrive(0);
-        assertRejected(arrive(1));
+        assertRejectedAfterGrace(arrive(1));
         var second = arrive(1);
         cluster.tick(2 * GRACE);
         cluster.join();
@@ -67,7 +73,7 @@ class LostPartiesTest {
     void the_death_of_a_replacement_before_it_arrives_is_reported_too() {
         assertPassed(arrive(0, 1, 2));
         cluster.crash(2);
-        assertRejected(arrive(0, 1));
+        assertRejectedAfterGrace(arrive(0, 1));
         var again = arrive(0, 1);
         cluster.join();
         cluster.crash(3);
@@ -102,12 +108,14 @@ class LostPartiesTest {
     }
 
     @Test
-    void each_party_of_one_member_is_rejected() {
+    void each_call_without_a_session_is_rejected() {
         assertPassed(arrive(0, 0, 2));
+
         cluster.crash(2);
 
-        assertRejected(arrive(0));
-        assertRejected(arrive(0));
+        for (int call = 0; call < 3; call++) {
+            assertRejectedAfterGrace(List.of(Outcome.of(cluster.at(0).awaitBarrier("b", 3))));
+        }
         assertPassed(arrive(0, 0, 1));
     }
 
@@ -130,7 +138,7 @@ class LostPartiesTest {
         cluster.crash(2);
         cluster.replace(0, next -> next.model.attach(shared));
 
-        assertRejected(arrive(0));
+        assertRejectedAfterGrace(arrive(0));
     }
 
     @Test
@@ -147,28 +155,33 @@ class LostPartiesTest {
         assertRejected(waiting);
     }
 
-    @Test
-    void a_rejection_at_one_barrier_does_not_hide_the_loss_from_a_new_one() {
-        assertPassed(arrive(0, 1, 2));
+    @ParameterizedTest
+    @CsvSource({"b, 3", "other, 3", "smaller, 2"})
+    void the_rejection_of_one_session_hides_nothing_from_another(String barrier, int parties) {
         cluster.crash(2);
-        assertRejected(arrive(0, 1));
-        var other = arrive("other", 0, 1);
-        cluster.tick(GRACE);
+        assertRejectedAfterGrace(arrive(0));
 
-        assertRejected(other);
+        assertRejectedAfterGrace(List.of(Outcome.of(Session.on(cluster.at(0)).awaitBarrier(barrier, parties))));
     }
 
     @Test
-    void each_party_of_one_member_is_rejected_if_every_step_has_a_new_name() {
-        assertPassed(arrive("step1", 0, 0, 2));
+    void a_replacement_at_one_barrier_hides_nothing_from_the_sessions_of_another() {
         cluster.crash(2);
-        for (int party = 0; party < 2; party++) {
-            var waiting = arrive("step2", 0);
-            cluster.tick(GRACE);
-            assertRejected(waiting);
-        }
+        assertRejectedAfterGrace(arrive(0, 1));
+        assertPassed(arrive(0, 1, 2));
+        sessions.clear();
 
-        assertPassesSlowly("step2", 0, 0, 2);
+        assertRejectedAfterGrace(arrive("other", 0, 1));
+    }
+
+    @Test
+    void the_parties_are_unknown_after_others_have_passed_without_this_node() {
+        assertPassed(arrive(0, 1, 2));
+        assertPassed(arrive(1, 2, 3));
+
+        cluster.crash(3);
+
+        assertRejectedAfterGrace(arrive(0));
     }
 
     @Test
@@ -176,7 +189,7 @@ class LostPartiesTest {
         assertPassed(arrive("read", 0, 1, 2));
         assertPassed(arrive("write", 0, 1, 2));
         cluster.crash(2);
-        assertRejected(arrive("read", 0, 1));
+        assertRejectedAfterGrace(arrive("read", 0, 1));
 
         assertPassesSlowly("read", 0, 1, 2);
         assertPassesSlowly("write", 0, 1, 2);
@@ -187,12 +200,39 @@ class LostPartiesTest {
     void the_survivors_continue_with_fewer_parties() {
         assertPassed(arrive(0, 1, 2));
         cluster.crash(2);
-        assertRejected(arrive(0, 1));
-        var first = Outcome.of(cluster.at(0).awaitBarrier("fewer", 2));
+        assertRejectedAfterGrace(arrive(0, 1));
+        var first = Outcome.of(session(0).awaitBarrier("fewer", 2));
         cluster.settle();
         cluster.tick(2 * GRACE);
 
         assertPassed(List.of(first, Outcome.of(cluster.at(1).awaitBarrier("fewer", 2))));
+    }
+
+    @Test
+    void a_party_whose_timeout_is_shorter_than_the_grace_period_is_rejected() {
+        cluster.crash(2);
+        var first = arrive(0);
+        cluster.tick(GRACE - 2);
+        first.get(0).cancel(false);
+
+        var second = arrive(0);
+        cluster.tick(GRACE - 2);
+
+        assertRejected(second);
+    }
+
+    @Test
+    void a_rejection_that_loses_against_a_cancellation_is_repeated() {
+        assertPassed(arrive(0, 1, 2));
+        var first = Outcome.of(cluster.at(0).awaitBarrier("b", 3));
+        var second = arrive(0).get(0);
+        var unused = first.thenRun(() -> second.cancel(false));
+
+        cluster.crash(2);
+        cluster.settle();
+        assertTrue(second.isCancelled());
+
+        assertRejectedAfterGrace(arrive(0));
     }
 
     private void assertPassesSlowly(String barrier, int first, int second, int late) {
@@ -209,10 +249,20 @@ class LostPartiesTest {
 
     private List<CompletableFuture<Outcome<BarrierResult>>> arrive(String barrier, int... nodes) {
         var parties = IntStream.of(nodes)
-                .mapToObj(node -> Outcome.of(cluster.at(node).awaitBarrier(barrier, 3)))
+                .mapToObj(node -> Outcome.of(session(node).awaitBarrier(barrier, 3)))
                 .toList();
         cluster.settle();
         return parties;
+    }
+
+    private Session session(int node) {
+        return sessions.computeIfAbsent(cluster.at(node), Session::on);
+    }
+
+    private void assertRejectedAfterGrace(List<CompletableFuture<Outcome<BarrierResult>>> parties) {
+        cluster.settle();
+        cluster.tick(GRACE + 1);
+        assertRejected(parties);
     }
 
     private void assertPassed(List<CompletableFuture<Outcome<BarrierResult>>> parties) {

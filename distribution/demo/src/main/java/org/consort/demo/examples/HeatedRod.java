@@ -37,9 +37,10 @@ public final class HeatedRod {
                 passed.orThrow();
             }
         }
+        double middle = rod.getDouble(offset(STEPS, CELLS / 2));
         // After a failure, the others may need one more barrier. Arrive for them, but don't wait.
-        var unused = memory.awaitBarrier("step", PARTS).exceptionallyCompose(e -> memory.awaitBarrier("step", PARTS));
-        return "the middle has " + rod.getDouble(offset(STEPS, CELLS / 2)) + " degrees";
+        var unused = session.awaitBarrier("step", PARTS).exceptionallyCompose(e -> session.awaitBarrier("step", PARTS));
+        return "the middle has " + middle + " degrees";
     }
 
     /** Uses plain access. The barrier then publishes the cells and the progress as one entry. */
