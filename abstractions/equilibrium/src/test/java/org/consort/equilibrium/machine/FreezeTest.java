@@ -103,6 +103,25 @@ class FreezeTest {
     }
 
     @Test
+    void thousands_of_proposals_make_few_log_entries() {
+        MaxMap kind = new MaxMap();
+        open(kind);
+        long before = cluster.ordered;
+
+        for (long position = 1; position <= 1000; position++) {
+            for (Cluster.Node node : cluster.nodes) {
+                node.api().propose("a", kind, Map.of(node.name(), position));
+            }
+            cluster.pass(Cluster.GAP / 10);
+        }
+
+        assertEquals(
+                1000L,
+                cluster.settled(at(0, kind).freeze()).get(cluster.nodes.get(0).name()));
+        assertTrue(cluster.ordered - before < 20, cluster.ordered - before + " entries");
+    }
+
+    @Test
     void a_settled_value_is_frozen_with_one_entry() {
         open(AVERAGE).propose(1.0);
         cluster.settle();
