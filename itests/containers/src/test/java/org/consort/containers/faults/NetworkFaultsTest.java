@@ -3,6 +3,7 @@ package org.consort.containers.faults;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -245,6 +246,8 @@ class NetworkFaultsTest {
 
     @Test
     void a_joiner_on_a_slow_link_receives_the_state_once() throws Exception {
+        // The small rows of earlier tests would add to the state, and the more so the longer those took.
+        remove();
         MultiHostGroup group = groupOf(3);
         group.kill(3);
         group.awaitOneGroup();
@@ -286,7 +289,9 @@ class NetworkFaultsTest {
 
     private static MultiHostGroup groupOf(int size) throws Exception {
         if (shared.isEmpty()) {
-            shared = Optional.of(new MultiHostGroup(4, name -> List.of("-Dconsort.data=" + data.resolve(name))));
+            // With the files of an earlier group, the nodes would wait for its members.
+            Path folder = Files.createTempDirectory(data, "group");
+            shared = Optional.of(new MultiHostGroup(4, name -> List.of("-Dconsort.data=" + folder.resolve(name))));
         }
         shared.get().resize(size);
         return shared.get();
