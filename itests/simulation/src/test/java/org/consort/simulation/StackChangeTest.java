@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.consort.Group;
 import org.consort.ProtocolStack;
 import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
@@ -22,6 +24,7 @@ import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.Trace;
+import org.consort.testkit.sim.VirtualClock;
 import org.junit.jupiter.api.Test;
 
 class StackChangeTest {
@@ -91,6 +94,32 @@ class StackChangeTest {
             ClusterSim.runOnce(plan, schedule, Trace.none(), nodes::add).orThrow("delay " + delay);
 
             assertEquals(target, nodes.get(0).group().stack().transport(), "delay " + delay);
+        }
+    }
+
+    @Test
+    void a_concurrent_change_of_one_setting_does_not_undo_that_of_another() {
+        ClusterSim.Plan plan = new ClusterSim.Plan(List.of(new RingFactory()), List.of(), Map.of());
+        Schedule schedule = Schedule.quiet(5, 3).faults(Schedule.at(200, new Fault.ChangeStack("b", OTHER)));
+        for (int delay = 1; delay < 20; delay++) {
+            long millis = 200L + delay;
+            Map<String, Application.Process> nodes = new HashMap<>();
+            Application editor = new Application() {
+                @Override
+                public void started(Process process) {
+                    nodes.put(process.name(), process);
+                }
+
+                @Override
+                public void founded(VirtualClock clock) {
+                    Group group = nodes.get("b").group();
+                    nodes.get("b")
+                            .after(millis, () -> group.changeStack(group.stack().with("resilience", "2")));
+                }
+            };
+            ClusterSim.runOnce(plan, schedule, Trace.none(), editor).orThrow("delay " + delay);
+
+            assertEquals("9000", nodes.get("a").group().stack().settings().get("window.bytes"), "delay " + delay);
         }
     }
 

@@ -109,6 +109,9 @@ final class StackEdits {
             follow(group);
             return Optional.empty();
         }
+        if (!record.runningOn(group.stack()).equals(record)) {
+            throw new PostponedException("another attempt, because the group has just changed its stack");
+        }
         if (refusals >= ATTEMPTS) {
             return Optional.of("the group has refused the stack \"" + proposed() + "\": " + reason
                     + ". Undo the edit, or remove the cause and run 'stack set'");

@@ -79,8 +79,8 @@ public final class StackChange implements MembershipListener {
     private final StackVote vote;
     private final TransportMigration migration;
     private final Map<Long, CompletableFuture<Outcome<StackChangeResult>>> own = new HashMap<>();
-    /** The network path that this member was on when it made each of its undecided proposals. */
-    private final Map<Long, String> proposedOver = new HashMap<>();
+    /** The stack that the group had when this member made each of its undecided proposals. */
+    private final Map<Long, ProtocolStack> proposedOver = new HashMap<>();
 
     /** The results of changes from memory to disk, by token, until the first entry of the new epoch shows that the state is on disk. */
     private final Map<Long, Outcome<StackChangeResult>> unstored = new HashMap<>();
@@ -155,7 +155,7 @@ public final class StackChange implements MembershipListener {
             ProtocolStack stack, boolean again, CompletableFuture<Outcome<StackChangeResult>> outcome) {
         long token = context.environment().random();
         own.put(token, outcome);
-        proposedOver.put(token, state.mainPath().transport);
+        proposedOver.put(token, state.namedStack());
         submit(new StackEntry.Proposal(token, stack, again)).thenAccept(result -> {
             if (result instanceof Outcome.NotExecuted<?> rejected) {
                 context.execute(() -> conclude(token, rejected.asFailure()));
@@ -279,11 +279,11 @@ public final class StackChange implements MembershipListener {
     }
 
     /**
-     * Why this member withdraws its own proposal. A proposal names the transport and the security level that the group had when it was made,
-     * unless the user chose others. So it would undo a migration that was ordered before it.
+     * Why this member withdraws its own proposal. A proposal repeats the parts of the stack that the user did not mean to change.
+     * So it would undo a change that was ordered before it.
      */
     private Optional<String> outdated(StackEntry.Proposal proposal) {
-        String present = state.mainPath().transport;
+        ProtocolStack present = state.namedStack();
         return Optional.ofNullable(proposedOver.get(proposal.token()))
                 .filter(before -> !before.equals(present))
                 .map(before -> "the group moved from " + before + " to " + present

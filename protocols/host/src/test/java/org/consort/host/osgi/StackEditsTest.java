@@ -76,6 +76,16 @@ class StackEditsTest {
     }
 
     @Test
+    void an_edit_is_not_proposed_on_top_of_a_stack_that_has_just_been_replaced() {
+        edits.follow(group);
+        runs = MOVED;
+
+        assertThrows(PostponedException.class, () -> edits.propose(group, file("transport=aeron")));
+
+        assertEquals(List.of(), proposed);
+    }
+
+    @Test
     void a_missing_line_does_not_change_a_running_group() {
         runs = MOVED;
         reconcile("protocol=quorum", "quorum.storage=durable", "transport=fast", "security=encrypted:k1");
