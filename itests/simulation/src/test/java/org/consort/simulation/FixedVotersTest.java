@@ -239,6 +239,21 @@ class FixedVotersTest {
     }
 
     @Test
+    void a_change_to_disk_is_refused_if_a_member_has_no_space() {
+        ProtocolStack quorum = ProtocolStack.of("quorum");
+        new Scenario(1, 2)
+                .then(new Fault.ChangeStack("a", quorum.with("storage", "memory")))
+                .then(new Fault.DiskSmall("b", 0))
+                .expect(
+                        "a",
+                        "a refusal",
+                        group -> group.changeStack(quorum.with("storage", "durable")),
+                        outcome -> outcome.toString().contains("free some space"))
+                .serves("a")
+                .run();
+    }
+
+    @Test
     void the_only_voter_can_leave_its_learners() {
         new Scenario(2, 3)
                 .changes("a", "b c", "")

@@ -150,6 +150,13 @@ public final class NodeMemory {
             change(() -> groups.remove(this));
         }
 
+        /** The size of the group's state, as its models report it. */
+        public long usedBytes() {
+            synchronized (NodeMemory.this) {
+                return stateBytes();
+            }
+        }
+
         void describe(Map<String, String> into) {
             synchronized (NodeMemory.this) {
                 into.put("budget.bytes", String.valueOf(bytes()));

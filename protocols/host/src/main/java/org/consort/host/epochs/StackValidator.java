@@ -12,6 +12,7 @@ import org.consort.host.modules.GroupModules;
 import org.consort.host.modules.ProtocolStandIn;
 import org.consort.host.modules.ResolvedStack;
 import org.consort.host.network.NetworkPath;
+import org.consort.host.runtime.DataDirectory;
 import org.consort.host.runtime.Environment;
 import org.consort.internal.NameSuggestions;
 import org.consort.spi.Settings;
@@ -22,6 +23,8 @@ public final class StackValidator {
 
     /** The largest number of wrong letters that still counts as a typing error. */
     private static final int MISTYPED = 2;
+
+    private static final long MIN_LOG_BYTES = 1 << 20;
 
     private final MemberContext context;
     private final GroupModules modules;
@@ -57,6 +60,11 @@ public final class StackValidator {
         try {
             context.guard().validate(found.get().factory(), found.get().settings(), view);
             checkStorage(found.get().factory(), found.get().settings(), context.environment());
+            if (isVoted
+                    && present.isInMemory()
+                    && found.get().factory().isDurable(found.get().settings())) {
+                checkSpace();
+            }
             boolean deletesLog = hasLog && !present.isInMemory() && !isDurable(found.get(), present);
             return deletesLog && !(isVoted && isExplicit(found.get(), present))
                     ? Optional.of("the group's log is on disk, and this stack would delete it. To keep the log, use the"
@@ -77,6 +85,16 @@ public final class StackValidator {
         if (!environment.keepsFiles() && factory.isDurable(settings)) {
             throw new IllegalArgumentException("a durable group needs a data directory, and this node has none:"
                     + " set NodeSettings.data or the system property consort.data");
+        }
+    }
+
+    /** A durable epoch orders nothing until the state is on disk, not even a change back to memory. */
+    private void checkSpace() {
+        DataDirectory data = context.environment().dataDirectory();
+        long neededBytes = context.memory().usedBytes() + MIN_LOG_BYTES;
+        if (data.freeBytes() < neededBytes) {
+            throw new IllegalArgumentException("a durable log needs at least " + (neededBytes >> 10) + " KiB in "
+                    + data.path() + ": free some space there");
         }
     }
 

@@ -31,7 +31,12 @@ public final class DataDirectory {
 
     /** A directory whose file system reports the free space. */
     public DataDirectory(Path path) {
-        this(path, path.toFile()::getUsableSpace);
+        this(path, () -> usableBytes(path.toAbsolutePath()));
+    }
+
+    private static long usableBytes(Path path) {
+        Path parent = path.getParent();
+        return parent == null || Files.exists(path) ? path.toFile().getUsableSpace() : usableBytes(parent);
     }
 
     /** A directory on a simulated disk. */
@@ -43,6 +48,11 @@ public final class DataDirectory {
     /** Where the directory is. It may not exist yet. */
     public Path path() {
         return path;
+    }
+
+    /** The free space of its file system, including what is reserved. */
+    public long freeBytes() {
+        return freeBytes.getAsLong();
     }
 
     /** The same directory without reservations, for what may be the only copy of some data. A full disk only pauses a log. */
@@ -61,7 +71,7 @@ public final class DataDirectory {
     }
 
     /**
-     * Checks that a file other than a log may grow by this many bytes. The directory must exist. May block.
+     * Checks that a file other than a log may grow by this many bytes. May block.
      *
      * @throws IOException if the file would use reserved space
      */
