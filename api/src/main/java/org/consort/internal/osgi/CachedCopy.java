@@ -94,7 +94,7 @@ final class CachedCopy {
         // Configuration plugins change what components get, so the stored values are compared.
         ConfigurationVersion stored = version(type.getMethod("getProperties").invoke(configuration));
         if (!file.yields(stored.settings())) {
-            throw ConfigurationFile.unread();
+            throw file.unread();
         }
         return version(
                 type.getMethod("getProcessedProperties", ServiceReference.class).invoke(configuration, admin));

@@ -40,8 +40,16 @@ record ConfigurationFile(BundleContext context, Path path) {
         return path.toFile().lastModified();
     }
 
-    static PostponedException unread() {
-        return new PostponedException("File Install to read it. If that lasts, check its permissions, write each"
-                + " backslash as two, and remove keys that differ only in case");
+    /** A write to a full disk leaves such a file. */
+    boolean isEmpty() {
+        return Files.exists(path) && path.toFile().length() == 0;
+    }
+
+    PostponedException unread() {
+        return new PostponedException(
+                Files.notExists(path)
+                        ? "File Install to notice its deletion. If that lasts, restore the file, or restart the container"
+                        : "File Install to read it. If that lasts, check its permissions, write each"
+                                + " backslash as two, and remove keys that differ only in case. After a full disk, touch the file");
     }
 }

@@ -124,6 +124,11 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
         return last.file.map(file -> file.yields(last.version.settings())).orElse(true);
     }
 
+    /** Whether the latest version has a file, and that has no bytes. */
+    public boolean isFileEmpty() {
+        return latest.file.filter(ConfigurationFile::isEmpty).isPresent();
+    }
+
     /** Whether the latest version is due to a change of its file, and not to a client of Config Admin. Only the target may call this. */
     public boolean isFromFile() {
         return isFromFile;
@@ -188,7 +193,7 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
     public Optional<Report> report() {
         // File Install only logs that it rejects a file.
         return report.filter(own -> own.severity() != Severity.NOTICE).isEmpty() && latest.wasInFile && !isInFile()
-                ? Optional.of(waiting(ConfigurationFile.unread()))
+                ? latest.file.map(file -> waiting(file.unread()))
                 : report;
     }
 

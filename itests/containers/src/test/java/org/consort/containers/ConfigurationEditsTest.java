@@ -172,8 +172,11 @@ class ConfigurationEditsTest extends ContainerFixture {
         write(file(home, TCP), tcp);
 
         node.close();
+        write(file(home, TCP), "");
         Files.delete(file(home, "org.consort.group-gone"));
         node = start(home);
+        node.awaitOutput(STATUS, "it is empty");
+        write(file(home, TCP), tcp);
         node.awaitOutput(STATUS, "\"healthy\":true");
         assertEquals(-1, node.shell(STATUS).indexOf("gone"));
     }

@@ -89,7 +89,7 @@ public final class TransportService implements AutoCloseable {
         if (previous.equals(Optional.of(next))) {
             return Optional.empty();
         }
-        if (previous.isPresent() && given.isEmpty()) {
+        if (given.isEmpty() && (previous.isPresent() || configuration.isFileEmpty())) {
             throw new IllegalArgumentException("it is empty, and may be half written: set at least 'port'");
         }
         validate(next);
