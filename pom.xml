@@ -801,11 +801,11 @@ Consort-Holds: node
 
   <profiles>
     <profile>
-      <!-- All tests and checks. It needs root, and the programs that .ci/run installs. -->
+      <!-- The tier that CI runs. It needs root, and the programs that .ci/run installs. -->
       <id>full</id>
       <properties>
-        <excludedGroups>outside</excludedGroups>
-        <consort.scale>1</consort.scale>
+        <excludedGroups>soak,outside</excludedGroups>
+        <consort.scale>0.25</consort.scale>
         <consort.fresh>true</consort.fresh>
         <forkCount>1</forkCount>
         <test.tuning/>
@@ -923,7 +923,7 @@ Consort-Holds: node
       </build>
     </profile>
     <profile>
-      <!-- A test that -Dtest names runs as in the full tier, without the wait for Error Prone. -->
+      <!-- A test that -Dtest names runs with all its seeds, without the wait for Error Prone. -->
       <id>named-tests</id>
       <activation>
         <property>

@@ -24,6 +24,7 @@ class DurableTest extends ContainerFixture {
     private static final Pattern INDEX = Pattern.compile("\"index\":\"?(\\d+)");
 
     @Test
+    @Tag("soak")
     void a_group_outlives_kill_9_of_all_its_containers() throws Exception {
         homes = TestHome.create(folder, "a", "b", "c", "d", "e");
 

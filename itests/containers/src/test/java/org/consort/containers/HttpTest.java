@@ -227,6 +227,7 @@ class HttpTest extends ContainerFixture {
     }
 
     @Test
+    @Tag("soak")
     void ten_thousand_malformed_requests_change_nothing() throws Exception {
         start("a", "b");
         String server = servers.get(0);

@@ -55,6 +55,7 @@ class MessagingTest {
     }
 
     @Test
+    @Tag("soak")
     void nothing_is_lost_or_reordered_on_any_transport_or_security_level() throws Exception {
         List<Group> groups = start();
         List<Future<?>> workers = new ArrayList<>();

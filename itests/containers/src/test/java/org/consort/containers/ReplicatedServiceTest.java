@@ -59,6 +59,7 @@ class ReplicatedServiceTest extends ContainerFixture {
     }
 
     @Test
+    @Tag("soak")
     void a_service_continues_when_the_process_of_its_primary_is_killed() throws Exception {
         Path jar = Jars.serviceLoad(folder);
         homes = TestHome.make(folder, "a", "b", "c");

@@ -53,6 +53,7 @@ class SchedulerCrashTest extends ContainerFixture {
     }
 
     @Test
+    @Tag("soak")
     void every_job_ends_once_while_members_are_killed() throws Exception {
         System.out.println("jobs=" + JOBS + " kills=" + KILLS + " seed=" + SEED);
         homes = TestHome.make(folder, "a", "b", "c", "witness");

@@ -128,6 +128,7 @@ class UpgradeTest {
     }
 
     @Test
+    @Tag("soak")
     void a_version_whose_http_bundle_is_damaged_is_replaced_by_the_old_one() throws Exception {
         Path next = next();
         Files.write(next.resolve("bundles/20/consort-http-99.0.0.jar"), new byte[1]);

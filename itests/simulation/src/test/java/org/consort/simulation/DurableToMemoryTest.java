@@ -100,9 +100,10 @@ class DurableToMemoryTest {
     @Tag("full") // A sample of the seeds does not produce every kind of restart.
     void an_old_log_is_never_taken_for_the_current_state() {
         Set<Restart> seen = EnumSet.noneOf(Restart.class);
-        for (long seed : seeds()) {
+        for (long seed = 1; seed <= Seeds.scaled(60, 60); seed++) {
             seen.add(killAllDuringTheChange(seed));
         }
+        Seeds.fresh("DurableToMemoryTest", 10).forEach(DurableToMemoryTest::killAllDuringTheChange);
         assertEquals(EnumSet.allOf(Restart.class), seen);
     }
 

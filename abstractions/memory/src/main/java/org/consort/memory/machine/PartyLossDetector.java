@@ -24,7 +24,7 @@ import org.consort.spi.model.StateMachineContext;
  */
 final class PartyLossDetector {
 
-    /** How long a barrier may take to open if it is unknown whether the member that left was a party. */
+    /** How long a barrier may take to open after a departure, if its parties are unknown. */
     static final int GRACE_SECONDS = 5;
 
     /** @param departed the last member that had left when the arrival was withdrawn */

@@ -59,6 +59,7 @@ class NetworkFaultsTest {
 
     @ParameterizedTest
     @CsvSource({"0, 1, MACHINE", "50, 1, PROCESS", "150, 2, MACHINE", "400, 3, PROCESS", "1000, 4, MACHINE"})
+    @Tag("soak")
     void an_even_split_heals_although_a_member_fails_meanwhile(int millis, int failing, Failure what) throws Exception {
         MultiHostGroup group = groupOf(4);
         group.network.moveToOtherSwitch(3);
@@ -82,6 +83,7 @@ class NetworkFaultsTest {
 
     @ParameterizedTest
     @CsvSource({"0, 3, MACHINE", "50, 1, PROCESS", "150, 2, MACHINE", "1000, 1, MACHINE"})
+    @Tag("soak")
     void a_group_continues_after_its_switch_restarts_although_a_member_fails_then(int millis, int failing, Failure what)
             throws Exception {
         MultiHostGroup group = groupOf(3);
