@@ -164,7 +164,7 @@ public final class Session {
         });
         CompletableFuture<Outcome<Long>> release = releaseAll();
         if (release.isDone() && Blocking.join(release).isDone()) {
-            return backend.awaitBarrier(name, parties, party);
+            return awaitAsParty(name, parties);
         }
         CompletableFuture<Outcome<BarrierResult>> passed = release.newIncompleteFuture();
         var unused = release.thenAccept(released -> {
@@ -182,8 +182,13 @@ public final class Session {
         return ValueFuture.of(passed);
     }
 
+    @SuppressWarnings("unchecked") // The backend's package does not depend on this one, so it can't name the type.
+    private CompletableFuture<BarrierResult> awaitAsParty(String name, int parties) {
+        return (CompletableFuture<BarrierResult>) backend.awaitBarrier(name, parties, party);
+    }
+
     private void arrive(String name, int parties, CompletableFuture<Outcome<BarrierResult>> passed) {
-        CompletableFuture<Outcome<BarrierResult>> arrival = Outcome.of(backend.awaitBarrier(name, parties, party));
+        CompletableFuture<Outcome<BarrierResult>> arrival = Outcome.of(awaitAsParty(name, parties));
         arrivals.put(passed, arrival);
         var unused = arrival.thenAccept(reply -> party.reply(passed, reply));
         var unusedToo = passed.whenComplete((reply, gaveUp) -> {

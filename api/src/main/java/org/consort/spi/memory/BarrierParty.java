@@ -3,8 +3,6 @@ package org.consort.spi.memory;
 import java.util.concurrent.CompletableFuture;
 import org.consort.MemberId;
 import org.consort.Outcome;
-import org.consort.memory.BarrierResult;
-import org.consort.memory.MemoryError;
 import org.jspecify.annotations.Nullable;
 
 /** One caller of barriers, such as a session. It remembers the last departure of a member that was reported to it. Thread-safe. */
@@ -18,8 +16,8 @@ public final class BarrierParty {
     }
 
     /** Completes the caller's future. If the caller has given up, and so misses a rejection, the acknowledgment is withdrawn. */
-    public void reply(CompletableFuture<Outcome<BarrierResult>> future, Outcome<BarrierResult> outcome) {
-        if (!future.complete(outcome) && outcome.isRejected(MemoryError.PARTY_LEFT)) {
+    public <T> void reply(CompletableFuture<Outcome<T>> future, Outcome<T> outcome) {
+        if (!future.complete(outcome) && outcome instanceof Outcome.Rejected) {
             acknowledged = null;
         }
     }

@@ -3,7 +3,6 @@ package org.consort.spi.memory;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.NotExecutedException;
-import org.consort.memory.BarrierResult;
 
 /** The operations that a session needs. Every {@link org.consort.memory.Memory} also implements this interface. Thread-safe. */
 public interface MemoryBackend {
@@ -24,8 +23,8 @@ public interface MemoryBackend {
      */
     CompletableFuture<Long> publish(ReleasedWrites writes);
 
-    /** Like {@link org.consort.memory.Memory#awaitBarrier}, but does not report a departure that the party has acknowledged. */
-    CompletableFuture<BarrierResult> awaitBarrier(String name, int parties, BarrierParty party);
+    /** Like {@link org.consort.memory.Memory#awaitBarrier}, and with the same result, but does not report a departure that the party has acknowledged. */
+    CompletableFuture<?> awaitBarrier(String name, int parties, BarrierParty party);
 
     /** Creates a future of this group; see {@link org.consort.spi.model.StateMachineContext#future}. */
     CompletableFuture<?> future();
