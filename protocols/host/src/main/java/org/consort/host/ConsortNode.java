@@ -114,6 +114,7 @@ public final class ConsortNode implements Node {
             }
             groups.put(group.name(), hosted);
         }
+        RejoinPermit.serve(hosted);
         hosted.begin();
         return hosted;
     }

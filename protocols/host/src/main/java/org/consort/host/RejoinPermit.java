@@ -27,16 +27,14 @@ public final class RejoinPermit {
     }
 
     /** Answers requests for as long as this node has the group. */
-    public static void serve(Group group) {
+    static void serve(Group group) {
         group.subject(SUBJECT).registerReceiver(new RejoinPermit(group)::answer);
     }
 
-    /** Completes with true if this member may leave. Otherwise, ask again in the next view. An oldest member that serves no requests never makes one. */
+    /** Completes with true if this member may leave. Otherwise, ask again in the next view. */
     public static CompletableFuture<Boolean> request(Group group) {
         return Outcome.of(group.subject(SUBJECT).to(group.view().oldest()).ask(ByteBuffer.allocate(0), TIMEOUT))
-                .thenApply(outcome -> outcome instanceof Outcome.Done
-                        || outcome instanceof Outcome.NotExecuted<?> refusal
-                                && refusal.reason() == Outcome.Reason.NO_SUCH_TARGET);
+                .thenApply(Outcome::isDone);
     }
 
     private void answer(DirectMessage request) {

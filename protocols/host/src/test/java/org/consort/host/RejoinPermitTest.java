@@ -3,6 +3,9 @@ package org.consort.host;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 
 class RejoinPermitTest {
@@ -12,7 +15,6 @@ class RejoinPermitTest {
     @Test
     void one_member_at_a_time_may_leave_but_not_the_last() {
         cluster.startAll("a", "b", "c");
-        cluster.groups.values().forEach(RejoinPermit::serve);
         assertTrue(request("b"));
         assertFalse(request("a"));
         assertFalse(request("c"));
@@ -27,10 +29,19 @@ class RejoinPermitTest {
         assertFalse(request("c"));
     }
 
-    @Test
-    void an_oldest_member_outside_a_container_keeps_nobody_waiting() {
-        cluster.startAll("a", "b");
-        assertTrue(request("b"));
+    @RepeatedTest(30)
+    void at_most_one_other_member_may_leave_at_any_moment_while_the_oldest_one_does(RepetitionInfo moment) {
+        cluster.startAll("a", "b", "c");
+        assertTrue(request("a"));
+        var unused = cluster.group("a").leave();
+        AtomicInteger steps = new AtomicInteger(moment.getCurrentRepetition());
+        cluster.network.await("the moment", () -> steps.decrementAndGet() <= 0);
+
+        var b = RejoinPermit.request(cluster.group("b"));
+        var c = RejoinPermit.request(cluster.group("c"));
+
+        cluster.network.await("both answers", () -> b.isDone() && c.isDone());
+        assertFalse(b.join() && c.join());
     }
 
     private boolean request(String node) {

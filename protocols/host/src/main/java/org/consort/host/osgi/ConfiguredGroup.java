@@ -224,7 +224,6 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         }
         inEffect = Optional.of(with);
         seeds = GroupConfiguration.namedSeeds(with.current());
-        RejoinPermit.serve(joined.group);
         ConsortNode.onModelsChanged(joined.group, this::retry);
         joined.update();
         joined.group.listen(this);
