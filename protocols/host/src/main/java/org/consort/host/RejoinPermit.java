@@ -6,13 +6,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.DirectMessage;
 import org.consort.Group;
+import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.View;
 
 /**
  * Lets one member at a time leave in order to rejoin. If all were reconfigured at once, each would otherwise rely on the others to keep the state.
- * The oldest member grants the permit, which ends when its holder is out of the view.
+ * Every member grants the permit, so it outlasts the death of any. It ends when its holder is out of the view.
  */
 public final class RejoinPermit {
 
@@ -33,8 +34,15 @@ public final class RejoinPermit {
 
     /** Completes with true if this member may leave. Otherwise, ask again in the next view. */
     public static CompletableFuture<Boolean> request(Group group) {
-        return Outcome.of(group.subject(SUBJECT).to(group.view().oldest()).ask(ByteBuffer.allocate(0), TIMEOUT))
-                .thenApply(Outcome::isDone);
+        CompletableFuture<Boolean> granted = CompletableFuture.completedFuture(true);
+        // In the order of the view, so that two requests can't block each other.
+        for (Member member : group.view().members()) {
+            granted = granted.thenCompose(soFar -> soFar
+                    ? Outcome.of(group.subject(SUBJECT).to(member).ask(ByteBuffer.allocate(0), TIMEOUT))
+                            .thenApply(Outcome::isDone)
+                    : CompletableFuture.completedFuture(false));
+        }
+        return granted;
     }
 
     private void answer(DirectMessage request) {

@@ -29,6 +29,17 @@ class RejoinPermitTest {
         assertFalse(request("c"));
     }
 
+    @Test
+    void a_permit_outlasts_the_death_of_the_oldest_member() {
+        cluster.startAll("a", "b", "c");
+        assertTrue(request("b"));
+
+        cluster.kill("a");
+        cluster.awaitTogether("b", "c");
+
+        assertFalse(request("c"));
+    }
+
     @RepeatedTest(30)
     void at_most_one_other_member_may_leave_at_any_moment_while_the_oldest_one_does(RepetitionInfo moment) {
         cluster.startAll("a", "b", "c");
