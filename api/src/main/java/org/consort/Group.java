@@ -69,7 +69,9 @@ public interface Group extends Messenger {
             /** This node is configured with another policy than the group has. */
             POLICY_DIFFERS,
             /** A voter is not in the view. */
-            VOTER_MISSING
+            VOTER_MISSING,
+            /** The state takes at least 90 % of the memory budget. The message names the node that limits it. */
+            STORE_NEARLY_FULL
         }
     }
 

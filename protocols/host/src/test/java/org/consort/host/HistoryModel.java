@@ -84,7 +84,7 @@ final class HistoryModel implements StateMachine {
 
         @Override
         public Model create(Settings settings, Group group) {
-            settings.allow(List.of());
+            settings.allow(List.of("limit.bytes"));
             NodeModel model = new NodeModel();
             model.failsToRestore = failsToRestore;
             return model;

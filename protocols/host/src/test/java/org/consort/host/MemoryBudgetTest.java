@@ -21,6 +21,8 @@ import org.consort.host.wire.MemberReport;
 import org.consort.spi.MemoryShare;
 import org.consort.spi.model.MemoryBudget;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MemoryBudgetTest {
 
@@ -115,6 +117,83 @@ class MemoryBudgetTest {
         assertEquals(MIB, group.model(0).stateLimitBytes());
         group.follow(view(a), List.of());
         assertEquals(96 * MIB, group.model(0).stateLimitBytes());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {90, 200})
+    void a_joiner_is_refused_while_the_state_would_fill_or_nearly_fill_its_share(int stateMib) {
+        cluster.startAll("a");
+        holds("a", stateMib);
+        cluster.network.heapBytes = HEAP;
+        cluster.start("small");
+
+        awaitDetail("small", "raise -Xmx");
+        assertEquals(1, cluster.group("a").view().size());
+
+        holds("a", 80);
+        cluster.awaitTogether("a", "small");
+    }
+
+    @Test
+    void a_joiner_is_refused_if_the_state_outgrows_it_during_the_transfer() {
+        cluster.startAll("a");
+        cluster.network.hold("a/consort-orders-transfer");
+        cluster.network.heapBytes = HEAP;
+        cluster.start("small");
+        awaitDetail("small", "is admitting");
+
+        holds("a", 200);
+        cluster.network.release("a/consort-orders-transfer");
+
+        awaitDetail("small", "raise -Xmx");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {HEAP, HEAP / 30 * 29})
+    void a_node_of_the_same_size_joins_a_full_store_even_with_another_collector(long heapBytes) {
+        cluster.network.heapBytes = HEAP;
+        cluster.startAll("a");
+        holds("a", 100);
+        cluster.network.heapBytes = heapBytes;
+
+        cluster.start("b");
+
+        cluster.awaitTogether("a", "b");
+    }
+
+    @Test
+    void a_nearly_full_store_names_the_node_that_limits_it() {
+        cluster.startAll("a", "b");
+        cluster.network.heapBytes = HEAP;
+        cluster.start("small");
+        cluster.awaitTogether("a", "b", "small");
+
+        holds("a", 90);
+        awaitDetail("a", "the heap of node small");
+        assertTrue(cluster.group("a").status().has(Group.Condition.Kind.STORE_NEARLY_FULL));
+
+        holds("a", 80);
+        cluster.network.await("room", () -> cluster.group("a").status().isHealthy());
+    }
+
+    @Test
+    void a_model_with_its_own_limit_may_exceed_the_budget_without_a_warning() {
+        cluster.settings = cluster.settings.with("history.limit.bytes", "200000000");
+        cluster.network.heapBytes = HEAP;
+        cluster.startAll("a");
+
+        holds("a", 100);
+        cluster.network.run(300);
+
+        assertTrue(cluster.group("a").status().isHealthy());
+    }
+
+    private void holds(String node, long stateMib) {
+        cluster.history(node).context.memory().reportState(stateMib * MIB);
+    }
+
+    private void awaitDetail(String node, String part) {
+        cluster.network.await(part, () -> cluster.group(node).stateDetail().contains(part));
     }
 
     private static View view(Member... members) {

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -27,6 +28,10 @@ final class ContainerHealth {
 
     /** Parts start one after the other: what is missing now may be there in a moment. */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** A node has started well in spite of these. */
+    private static final Set<Group.Condition.Kind> OF_GROUP =
+            Set.of(Group.Condition.Kind.VOTER_MISSING, Group.Condition.Kind.STORE_NEARLY_FULL);
 
     private final Supplier<List<Group>> groups;
     private final Supplier<List<Problems.Problem>> problems;
@@ -82,8 +87,7 @@ final class ContainerHealth {
     private boolean isHealthy(Group group) {
         Group.Status status = group.status();
         return status.state() == Group.State.ACTIVE
-                && status.conditions().stream()
-                        .allMatch(condition -> isLocal && condition.kind() == Group.Condition.Kind.VOTER_MISSING);
+                && status.conditions().stream().allMatch(condition -> isLocal && OF_GROUP.contains(condition.kind()));
     }
 
     /** Something has to be corrected, and no group is on its way. */

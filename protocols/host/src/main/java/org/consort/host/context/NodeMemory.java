@@ -30,6 +30,9 @@ public final class NodeMemory {
     /** Smaller changes of a state are not worth the lock. */
     private static final long PRECISION_BYTES = 64 << 10;
 
+    private static final String FULL = "the store is at least 90 %% full, and the heap of %s limits it."
+            + " Delete data, or raise -Xmx there and on all nodes of that size";
+
     private final long heapBytes;
     private final List<GroupMemory> groups = new ArrayList<>();
     private final AtomicLong allSnapshotBytes = new AtomicLong();
@@ -63,6 +66,15 @@ public final class NodeMemory {
         }
     }
 
+    private static boolean isNearlyFull(long usedBytes, long limitBytes) {
+        return usedBytes >= limitBytes / 10 * 9;
+    }
+
+    private long heapOf(Member member) {
+        String heap = member.properties().getOrDefault(HEAP_PROPERTY, "");
+        return heap.matches("[0-9]{1,18}") ? Long.parseLong(heap) : heapBytes;
+    }
+
     private static Capacity ofHeap(long bytes) {
         return new Capacity(bytes, MemoryShare.STATE.of(bytes));
     }
@@ -77,6 +89,7 @@ public final class NodeMemory {
         private volatile Capacity smallest = own;
         private volatile long messageBytes;
         private volatile long outgoingBytes;
+        private volatile String warning = "";
 
         private GroupMemory() {}
 
@@ -105,6 +118,18 @@ public final class NodeMemory {
             return snapshotBytes.get() > 0 && allSnapshotBytes.get() > snapshotLimitBytes;
         }
 
+        /** Names the node that limits a full or nearly full store; empty if there is room. */
+        public String warning() {
+            return warning;
+        }
+
+        /** Whether a joiner would lower the limit for the state so far that the store is nearly full. */
+        public boolean isTooSmall(Member joiner) {
+            long limitBytes = MemoryShare.STATE.of(heapOf(joiner));
+            // With the same -Xmx, the serial collector reports 3 % less than G1.
+            return limitBytes < smallest.stateBytes() / 20 * 19 && isNearlyFull(usedBytes(), limitBytes);
+        }
+
         /** The budget of the model in this slot. */
         public MemoryBudget model(int slot) {
             synchronized (NodeMemory.this) {
@@ -123,9 +148,7 @@ public final class NodeMemory {
                                         .noneMatch(voter -> voter.name().equals(name)));
                 for (Member member : view.members()) {
                     if (!members.contains(member)) {
-                        String heap = member.properties().getOrDefault(HEAP_PROPERTY, "");
-                        others.put(
-                                member.name(), ofHeap(heap.matches("[0-9]{1,18}") ? Long.parseLong(heap) : heapBytes));
+                        others.put(member.name(), ofHeap(heapOf(member)));
                     }
                 }
                 members = view.members();
@@ -176,9 +199,12 @@ public final class NodeMemory {
 
         private void assign(Capacity here) {
             Capacity least = here;
-            for (Capacity other : others.values()) {
-                least = least.min(other);
+            String limiting = "this node";
+            for (Map.Entry<String, Capacity> other : others.entrySet()) {
+                limiting = other.getValue().stateBytes() < least.stateBytes() ? "node " + other.getKey() : limiting;
+                least = least.min(other.getValue());
             }
+            warning = isNearlyFull(stateBytes(), least.stateBytes()) ? FULL.formatted(limiting) : "";
             own = here;
             smallest = least;
             outgoingBytes = MemoryShare.OUTGOING.of(least.groupBytes()) * 3 / Math.max(3, members.size());

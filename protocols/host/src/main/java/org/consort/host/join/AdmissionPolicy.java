@@ -51,7 +51,7 @@ public final class AdmissionPolicy implements MembershipListener {
             return Optional.of("a member named '" + id.name() + "' is alive at " + holder.addresses()
                     + ": give each node a unique name");
         }
-        return refusedByProtocol(request.joiner(), view);
+        return refusedByGroup(request.joiner(), view);
     }
 
     /** Why a node that may join has to wait; empty if it need not. */
@@ -114,8 +114,12 @@ public final class AdmissionPolicy implements MembershipListener {
         return peers.find(holder.id()).filter(PeerSummary::isAlive).isPresent() && !sameAddress;
     }
 
-    /** Why the protocol can't run with the joiner in the view; empty if it can. */
-    Optional<String> refusedByProtocol(Member joiner, View view) {
+    /** Why the group can't work with the joiner in the view; empty if it can. The answer may change during a transfer. */
+    Optional<String> refusedByGroup(Member joiner, View view) {
+        if (context.memory().isTooSmall(joiner)) {
+            return Optional.of("the joiner's heap is too small for the group's state: raise -Xmx to what the members"
+                    + " have, and start the node again");
+        }
         List<Member> members = new ArrayList<>(view.members());
         members.removeIf(member -> member.name().equals(joiner.name()));
         members.add(joiner);

@@ -319,8 +319,8 @@ public final class Sponsor implements MembershipListener {
                 && outgoing.hasCaughtUp(nowNanos)
                 && !state.view().contains(from)
                 && state.view().member(from.name()).isEmpty()) {
-            if (admission.refusedByProtocol(outgoing.joiner, state.view()).isPresent()) {
-                // The group's stack has changed since it asked. It will ask again, and get the reason.
+            if (admission.refusedByGroup(outgoing.joiner, state.view()).isPresent()) {
+                // The group's stack or state has changed since it asked. It will ask again, and get the reason.
                 peers.send(from, FrameKind.ENDED, new ByteWriter().putLong(transfer), nowNanos);
                 crashReports.forget(from);
                 end(from);

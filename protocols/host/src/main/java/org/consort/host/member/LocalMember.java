@@ -789,6 +789,7 @@ public final class LocalMember {
                 ejection.tick(now);
             }
             if (context.phase() == Phase.MEMBER) {
+                reporter.checkStore(owner.models().hasOwnLimit());
                 backpressure.tick(now);
             }
             if (context.phase() != Phase.OVER) {

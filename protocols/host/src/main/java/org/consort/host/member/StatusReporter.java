@@ -44,6 +44,7 @@ final class StatusReporter implements MembershipListener {
     private final ModelBundleUpdates modelUpdates;
     private String policyWarning = "";
     private String voterWarning = "";
+    private String storeWarning = "";
 
     StatusReporter(
             MemberContext context,
@@ -139,6 +140,15 @@ final class StatusReporter implements MembershipListener {
                         state.namedStack(), state.epoch(), state.protocol().statistics());
     }
 
+    /** Reports a nearly full store, unless a model has its own limit, to which the budget does not apply. */
+    void checkStore(boolean hasOwnLimit) {
+        String warning = hasOwnLimit ? "" : context.memory().warning();
+        if (!warning.equals(storeWarning) && context.status().state() == Group.State.ACTIVE) {
+            storeWarning = warning;
+            report();
+        }
+    }
+
     /** Reports a stall as soon as it has lasted long enough. */
     void checkStall() {
         if (!state.stalled().isEmpty() && context.status().state() == Group.State.ACTIVE) {
@@ -169,7 +179,8 @@ final class StatusReporter implements MembershipListener {
                                 Kind.TRANSFER_FAILING, modelUpdates.warning().orElseGet(sponsor::warning)),
                         new Condition(Kind.SLOW_CALLBACKS, backpressure.warning()),
                         new Condition(Kind.POLICY_DIFFERS, policyWarning),
-                        new Condition(Kind.VOTER_MISSING, voterWarning))
+                        new Condition(Kind.VOTER_MISSING, voterWarning),
+                        new Condition(Kind.STORE_NEARLY_FULL, storeWarning))
                 .filter(condition -> !condition.message().isEmpty())
                 .toList();
         context.status().state(blocked.isEmpty() ? Group.State.ACTIVE : Group.State.BLOCKED, conditions);

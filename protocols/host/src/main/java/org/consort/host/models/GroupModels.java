@@ -26,6 +26,7 @@ public final class GroupModels {
     private final Group group;
     private volatile Runnable onChange = () -> {};
     private volatile Optional<String> missingModel = Optional.empty();
+    private volatile boolean hasOwnLimit;
 
     private GroupModels(Settings settings, Group group) {
         this.settings = settings;
@@ -57,6 +58,9 @@ public final class GroupModels {
         }
         int number = earlier.map(ModelSlot::number).orElse(slots.size());
         ModelSlot slot = new ModelSlot(number, factory, settings.under(factory.name()), group);
+        if (settings.values().containsKey(factory.name() + ".limit.bytes")) {
+            hasOwnLimit = true;
+        }
         earlier.ifPresentOrElse(old -> slots.set(number, slot), () -> slots.add(slot));
         return slot;
     }
@@ -141,5 +145,10 @@ public final class GroupModels {
                     .ifPresent(machine -> machines.add(slot.with(machine)));
         }
         return new StateMachineLookup(machines);
+    }
+
+    /** Whether a setting replaces the memory budget for the state of some model. */
+    public boolean hasOwnLimit() {
+        return hasOwnLimit;
     }
 }
