@@ -128,6 +128,45 @@ class UpgradeTest {
     }
 
     @Test
+    void a_node_keeps_its_options_and_gets_no_advice_to_force_its_group() throws Exception {
+        Path script = installed.resolve("bin/consort");
+        consort("stop").expect(0);
+        Program.of(script, "start", "--wait", "60")
+                .env("CONSORT_OPTS", "-Xmx321m")
+                .run()
+                .expect(0);
+        Files.writeString(installed.resolve("etc/jvm.options"), "-Xms32m");
+
+        Result upgrade = Program.of(script, "upgrade", copy("next"), "--wait", "60")
+                .unset("CONSORT_OPTS")
+                .run();
+
+        assertFalse(upgrade.expect(0).output().contains("--force"), upgrade.output());
+        shell("ps", "-ww", "-o", "args", "-p", pid()).prints("-Xms32m -Xmx321m");
+    }
+
+    @Test
+    void a_supervised_node_is_left_to_its_supervisor() throws Exception {
+        consort("stop").expect(0);
+        try (var unused = Program.of(installed.resolve("bin/consort"), "run").start()) {
+            Await.until("it runs", () -> consort("status").code() == 0, () -> "see the container's log");
+            String before = pid();
+
+            consort("upgrade", next().toString()).expect(0).prints("service manager");
+
+            assertEquals(before, pid());
+            assertServes(VERSION.replace('-', '.'));
+            consort("stop").expect(0);
+        }
+        consort("start", "--wait", "60").expect(0);
+        assertServes("99.0.0");
+    }
+
+    private String pid() throws IOException {
+        return Files.readString(installed.resolve("run/consort.pid")).strip();
+    }
+
+    @Test
     @Tag("soak")
     void a_version_whose_http_bundle_is_damaged_is_replaced_by_the_old_one() throws Exception {
         Path next = next();

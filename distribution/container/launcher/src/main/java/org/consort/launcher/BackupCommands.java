@@ -141,7 +141,7 @@ public final class BackupCommands {
             throw new IOException("the node in " + home + " is running, so nothing was restored: stop all nodes first");
         }
         String data = System.getProperty("consort.data", "data");
-        for (String option : ContainerProcess.userOptions()) {
+        for (String option : ContainerProcess.userOptions(home)) {
             data = option.startsWith("-Dconsort.data=") ? option.split("=", 2)[1] : data;
         }
         EtcFolder etc = new EtcFolder(home);

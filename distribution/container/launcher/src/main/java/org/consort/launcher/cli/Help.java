@@ -35,6 +35,7 @@ final class Help {
         upgrade ARCHIVE [--wait DURATION] [--force] [--home DIR]
         Replace this distribution by an archive or a folder, and restart the container
         Your data and your files in etc and deploy are kept. --force upgrades even if no other node has the group's state.
+        A container that was started with 'run' keeps running: restart it with its service manager.
 
         backup FILE [--group GROUP] [--home DIR]
         Save the state of a running group in a new file
@@ -111,7 +112,7 @@ final class Help {
 
     static final String HOME_HELP = """
         --home DIR is the container's folder. The default is CONSORT_HOME or, if that is not set, the distribution.
-        JAVA_HOME selects Java (17 or later), and CONSORT_OPTS adds options to the container's JVM.
+        JAVA_HOME selects Java (17 or later), and etc/jvm.options and CONSORT_OPTS add options to the container's JVM.
         """;
 
     private static final String BASH = """

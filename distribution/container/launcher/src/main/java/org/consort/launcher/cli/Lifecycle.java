@@ -43,7 +43,7 @@ record Lifecycle(Path base, Path home) {
                     + running.get().pid() + ")");
         }
         return "cd " + quote(home.toString()) + " && exec "
-                + ContainerProcess.command(base, home, List.of()).stream()
+                + ContainerProcess.command(base, home, List.of(ContainerProcess.SUPERVISED_OPTION)).stream()
                         .map(Lifecycle::quote)
                         .collect(Collectors.joining(" "));
     }

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.consort.commands.CommandException;
@@ -65,21 +66,18 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
     }
 
     private void replace(Path next, Path old, Duration wait) throws IOException, InterruptedException {
-        boolean restarts = ContainerProcess.in(home).isPresent();
-        boolean wasHealthy = restarts && stop();
+        Optional<ProcessHandle> running = ContainerProcess.in(home);
+        boolean isSupervised = running.filter(ContainerProcess::isSupervised).isPresent();
+        boolean restarts = running.isPresent() && !isSupervised;
+        boolean wasHealthy = running.isPresent() && checkRestart();
+        Optional<String> options = running.flatMap(ContainerProcess::environmentOptions);
+        if (restarts) {
+            new Lifecycle(base, home).stop(line.has("--force"));
+        }
         Deque<List<Path>> moves = new ArrayDeque<>();
         try {
-            for (Path part : HomeFolders.list(next)) {
-                String name = part.getFileName().toString();
-                Path installed = base.resolve(name);
-                if (REPLACED.contains(name) && Files.exists(installed)) {
-                    moves.push(move(installed, old.resolve(name)));
-                }
-                if (!KEPT.contains(name) && !name.startsWith(".") && !Files.exists(installed)) {
-                    moves.push(move(part, installed));
-                }
-            }
-            int code = restarts ? start(wait) : 0;
+            moveFiles(next, old, moves);
+            int code = restarts ? start(wait, options) : 0;
             // What was wrong before is not the new version's fault.
             if (code != 0
                     && (wasHealthy
@@ -89,21 +87,40 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
             }
         } catch (IOException e) {
             System.err.println("consort: " + e.getMessage() + "; restoring the old version from " + old);
-            new Lifecycle(base, home).stop(true);
+            if (restarts) {
+                new Lifecycle(base, home).stop(true);
+            }
             for (List<Path> move : moves) {
                 move(move.get(1), move.get(0));
             }
             if (restarts) {
-                start(wait);
+                start(wait, options);
             }
             throw new IOException("the upgrade failed, and the old version was restored", e);
         }
         System.out.println("upgraded " + base + (restarts ? " and restarted " + home : "")
                 + ". Restart other containers that use it");
+        if (isSupervised) {
+            System.out.println("The container in " + home + " was started with 'consort run', and still runs the old"
+                    + " version. Restart it now with its service manager");
+        }
     }
 
-    /** Returns whether the container was healthy. */
-    private boolean stop() throws IOException {
+    private void moveFiles(Path next, Path old, Deque<List<Path>> moves) throws IOException, InterruptedException {
+        for (Path part : HomeFolders.list(next)) {
+            String name = part.getFileName().toString();
+            Path installed = base.resolve(name);
+            if (REPLACED.contains(name) && Files.exists(installed)) {
+                moves.push(move(installed, old.resolve(name)));
+            }
+            if (!KEPT.contains(name) && !name.startsWith(".") && !Files.exists(installed)) {
+                moves.push(move(part, installed));
+            }
+        }
+    }
+
+    /** Throws if a restart would lose a group's state. Returns whether the container is healthy. */
+    private boolean checkRestart() throws IOException {
         new TrustedPaths(base).checkHome(home, "--home");
         ByteArrayOutputStream status = new ByteArrayOutputStream();
         boolean isHealthy = false;
@@ -116,22 +133,28 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
             throw new IOException(
                     "this node has the only copy of its group's state, in memory: start another member first, or use --force and lose the state");
         }
-        new Lifecycle(base, home).stop(line.has("--force"));
         return isHealthy;
     }
 
     /** Uses the version that is installed now. */
-    private int start(Duration wait) throws IOException, InterruptedException {
-        return new ProcessBuilder(
+    private int start(Duration wait, Optional<String> options) throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder(
                         base + "/bin/consort",
                         "start",
                         "--home",
                         home.toString(),
                         "--wait",
                         String.valueOf(wait.toSeconds()))
-                .inheritIO()
-                .start()
-                .waitFor();
+                .redirectErrorStream(true);
+        options.ifPresent(earlier -> builder.environment().putIfAbsent("CONSORT_OPTS", earlier));
+        System.out.println("starting in " + home);
+        Process process = builder.start();
+        byte[] output = process.getInputStream().readAllBytes();
+        // A starting node says what to do if it stays blocked. That advice is wrong once it has joined.
+        if (process.waitFor() != 0) {
+            System.out.writeBytes(output);
+        }
+        return process.exitValue();
     }
 
     /** Returns both paths. Java can't move a folder out of a lower layer of an overlay file system. */

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** Starts and finds the process of a container. */
 public final class ContainerProcess {
@@ -27,10 +28,13 @@ public final class ContainerProcess {
 
     private static final String HOME_OPTION = "-Dconsort.home=";
 
+    /** Marks a container that {@code consort run} has started. Whoever ran that command is responsible for restarting it. */
+    public static final String SUPERVISED_OPTION = "-Dconsort.supervised=true";
+
     private ContainerProcess() {}
 
-    /** The command that runs a container, whose working directory must be its home. {@code CONSORT_OPTS} overrides the JVM options. */
-    public static List<String> command(Path base, Path home, List<String> jvmOptions) {
+    /** The command that runs a container, whose working directory must be its home. The {@link #userOptions} override the others. */
+    public static List<String> command(Path base, Path home, List<String> jvmOptions) throws IOException {
         List<String> command = new ArrayList<>();
         if (!"UTF-8".equals(System.getProperty("native.encoding"))) {
             // The arguments of a job are UTF-8, whatever the locale of the user who starts the container.
@@ -46,15 +50,35 @@ public final class ContainerProcess {
             command.add("-XX:SharedArchiveFile=" + classArchive(base));
         }
         command.addAll(jvmOptions);
-        command.addAll(userOptions());
+        command.addAll(userOptions(home));
         command.addAll(
                 List.of("-Dconsort.base=" + base, HOME_OPTION + home, "-jar", base + "/lib/consort-launcher.jar"));
         return command;
     }
 
-    /** The JVM options in {@code CONSORT_OPTS}. */
-    public static List<String> userOptions() {
-        return words(System.getenv().getOrDefault("CONSORT_OPTS", ""));
+    /** The JVM options in {@code etc/jvm.options}, followed by those in {@code CONSORT_OPTS}. */
+    public static List<String> userOptions(Path home) throws IOException {
+        Path file = home.resolve("etc/jvm.options");
+        String saved = Files.exists(file) ? TextFile.read(file).replaceAll("(^|\\s)#.*", "") : "";
+        return words(saved + " " + System.getenv().getOrDefault("CONSORT_OPTS", ""));
+    }
+
+    /** The {@code CONSORT_OPTS} of a running container; empty if it has none, or the system does not reveal them. */
+    public static Optional<String> environmentOptions(ProcessHandle container) {
+        return Stream.of(readProc(container.pid(), "environ").orElse("").split("\0"))
+                .filter(variable -> variable.startsWith("CONSORT_OPTS="))
+                .map(variable -> variable.split("=", 2)[1])
+                .findFirst();
+    }
+
+    /** Whether a container has the {@link #SUPERVISED_OPTION}. */
+    public static boolean isSupervised(ProcessHandle container) {
+        return commandLine(container).orElse("").contains(SUPERVISED_OPTION);
+    }
+
+    private static Optional<String> commandLine(ProcessHandle process) {
+        // The JDK truncates long commands.
+        return readProc(process.pid(), "cmdline").or(() -> process.info().commandLine());
     }
 
     private static List<String> words(String text) {
@@ -119,11 +143,7 @@ public final class ContainerProcess {
     /** The ID may belong to another process by now. Where the system does not reveal the command of a process, the pid file is trusted. */
     private static boolean isContainer(ProcessHandle process, Path home) {
         String expected = HOME_OPTION + home + " ";
-        // The JDK truncates long commands.
-        String command = readProc(process.pid(), "cmdline")
-                .or(() -> process.info().commandLine())
-                .orElse(expected)
-                .replace('\0', ' ');
+        String command = commandLine(process).orElse(expected).replace('\0', ' ');
         try {
             return command.contains(HOME_OPTION) && Files.isSameFile(home, Path.of("/proc/" + process.pid() + "/cwd"));
         } catch (IOException e) {

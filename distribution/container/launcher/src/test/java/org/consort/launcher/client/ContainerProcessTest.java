@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -18,6 +19,16 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class ContainerProcessTest {
+
+    @Test
+    void the_options_in_etc_override_the_built_in_ones(@TempDir Path home) throws IOException {
+        Path etc = Files.createDirectory(home.resolve("etc"));
+        Files.writeString(etc.resolve("jvm.options"), "# -Xmx1g\r\n-Xmx2g # the heap\n#\n\n-Da=b#c -Xss1m");
+
+        String command = String.join(" ", ContainerProcess.command(home, home, List.of("-Xmx3g")));
+
+        assertTrue(command.contains(" -Xmx3g -Xmx2g -Da=b#c -Xss1m "), command);
+    }
 
     @Test
     @EnabledOnOs(OS.LINUX)
