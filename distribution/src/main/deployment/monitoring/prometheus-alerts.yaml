@@ -34,6 +34,13 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Forged or altered frames were received by {{ $labels.instance }}"
+      - alert: ConsortGroupCondition
+        # The excluded conditions have their own alerts.
+        expr: consort_group_condition{condition!~"unavailable|disk_failing"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} reports {{ $labels.condition }} for group {{ $labels.group }}"
       - alert: ConsortGroupBlocked
         expr: increase(consort_group_blocked_seconds_total[15m]) > 30
         labels: {severity: warning}

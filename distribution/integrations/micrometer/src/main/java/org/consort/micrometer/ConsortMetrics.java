@@ -67,6 +67,11 @@ public final class ConsortMetrics implements MeterBinder, AutoCloseable {
                     .tag("state", name)
                     .register(registry));
         }
+        for (String kind : MetricCatalogue.CONDITION_KINDS) {
+            meters.add(gauge(MetricCatalogue.CONDITION, sample -> sample.condition(kind))
+                    .tag("condition", kind)
+                    .register(registry));
+        }
         removals.add(() -> meters.forEach(registry::remove));
     }
 

@@ -48,6 +48,7 @@ class ConsortMetricsTest {
             assertEquals(2, value("consort_group_members", ""));
             assertEquals(1, value("consort_group_state", ",state=\"active\""));
             assertEquals(0, value("consort_group_state", ",state=\"joining\""));
+            assertTrue(registry.scrape().contains("consort_group_condition{condition=\"voter_missing\""));
             assertEquals(Double.NaN, value("consort_storage_log_bytes", ""));
             assertTrue(value("consort_delivery_latency_buckets_total", ",le=\"+Inf\"") >= 1);
             for (Metric metric : MetricCatalogue.OF_GROUPS) {

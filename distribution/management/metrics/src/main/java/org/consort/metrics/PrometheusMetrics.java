@@ -32,8 +32,11 @@ final class PrometheusMetrics {
 
     /** The names of all metrics but those of the JVM, as Prometheus shows them. */
     static Set<String> names() {
-        Set<String> names = new TreeSet<>(
-                Set.of("consort_group_stack_info", "consort_group_state", "consort_http_denied_requests_total"));
+        Set<String> names = new TreeSet<>(Set.of(
+                "consort_group_stack_info",
+                "consort_group_state",
+                "consort_group_condition",
+                "consort_http_denied_requests_total"));
         Stream.concat(MetricCatalogue.OF_GROUPS.stream(), MetricCatalogue.OF_TRANSPORTS.stream())
                 .forEach(metric -> names.add(metric.name() + (metric.kind() == Metric.Kind.COUNTER ? "_total" : "")));
         return names;
@@ -50,6 +53,7 @@ final class PrometheusMetrics {
         MetricCatalogue.OF_TRANSPORTS.forEach(metric -> all.add(snapshot(metric, transports, "transport")));
         all.add(stacks(groups));
         all.add(states(groups));
+        all.add(conditions(groups));
         all.add(CounterSnapshot.builder()
                 .name("consort_http_denied_requests")
                 .help("HTTP requests denied because of an invalid token, an insufficient role, or a foreign origin.")
@@ -116,6 +120,20 @@ final class PrometheusMetrics {
                         "security", group.text("security")))
                 .build()));
         return info.build();
+    }
+
+    private static MetricSnapshot conditions(List<StatisticsSample> groups) {
+        GaugeSnapshot.Builder gauge =
+                GaugeSnapshot.builder().name(MetricCatalogue.CONDITION.name()).help(MetricCatalogue.CONDITION.help());
+        for (StatisticsSample group : groups) {
+            for (String kind : MetricCatalogue.CONDITION_KINDS) {
+                gauge.dataPoint(GaugeDataPointSnapshot.builder()
+                        .value(group.condition(kind))
+                        .labels(Labels.of("group", group.name(), "condition", kind))
+                        .build());
+            }
+        }
+        return gauge.build();
     }
 
     private static MetricSnapshot states(List<StatisticsSample> groups) {

@@ -53,6 +53,16 @@ class MetricCatalogueTest {
     }
 
     @Test
+    void each_condition_has_a_series_that_follows_the_status() {
+        assertEquals(0, value("consort_group_condition", "condition=\"unavailable\""));
+
+        single.group.leave().join();
+
+        AWAIT.until("it has left", () -> 1 == value("consort_group_condition", "condition=\"unavailable\""));
+        assertEquals(0, value("consort_group_condition", "condition=\"voter_missing\""));
+    }
+
+    @Test
     void a_delivery_is_counted_and_timed() throws Exception {
         for (int i = 0; i < 3; i++) {
             Outcome<Receipt> outcome = Outcome.of(

@@ -5,6 +5,8 @@ import static org.consort.monitoring.Metric.gauge;
 import static org.consort.monitoring.Metric.histogram;
 
 import java.util.List;
+import java.util.stream.Stream;
+import org.consort.Group;
 
 /** The metrics of groups and transports. */
 public final class MetricCatalogue {
@@ -13,6 +15,15 @@ public final class MetricCatalogue {
     public static final Metric STATE =
             gauge("consort_group_state", "state", "1 for this node's current state, 0 for the other states.");
 
+    /** Has the label {@code group}, and a series for each of the {@link #CONDITION_KINDS} in the label {@code condition}. */
+    public static final Metric CONDITION =
+            gauge("consort_group_condition", "condition", "1 if this node reports the condition, 0 otherwise.");
+
+    /** The names of all kinds of conditions, in lower case. */
+    public static final List<String> CONDITION_KINDS = Stream.of(Group.Condition.Kind.values())
+            .map(StatisticsSample::label)
+            .toList();
+
     /** These have the label {@code group}. */
     public static final List<Metric> OF_GROUPS = List.of(
             gauge(
@@ -20,6 +31,10 @@ public final class MetricCatalogue {
                     "view.number",
                     "Number of the current view. It is the same on all connected members."),
             gauge("consort_group_members", "view.members", "Number of members in the current view."),
+            gauge(
+                    "consort_group_failure_tolerance",
+                    "failure.tolerance",
+                    "Number of further machines that may fail before the group blocks. 0 unless this node is active."),
             gauge("consort_group_epoch", "epoch", "Current epoch of the log. It increases with each stack change."),
             gauge(
                     "consort_group_primary",

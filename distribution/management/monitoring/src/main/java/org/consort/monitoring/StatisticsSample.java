@@ -1,6 +1,7 @@
 package org.consort.monitoring;
 
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.consort.Group;
@@ -31,6 +32,7 @@ public record StatisticsSample(String name, Map<String, String> values) {
         all.put("primary", group.state() == Group.State.ACTIVE ? "1" : "0");
         all.put("leads", status.leader().equals(Optional.of(group.self())) ? "1" : "0");
         all.put("storage.fails", status.has(Group.Condition.Kind.DISK_FAILING) ? "1" : "0");
+        status.conditions().forEach(condition -> all.put("condition." + label(condition.kind()), "1"));
         all.putIfAbsent("protocol.bypasses", "0");
         all.putIfAbsent("stack.pause.histogram", NO_PAUSES);
         StatisticsSample sample = new StatisticsSample(group.name(), all);
@@ -39,6 +41,15 @@ public record StatisticsSample(String name, Map<String, String> values) {
             all.put("protocol.credits.bytes", String.valueOf(Math.max(0, credits)));
         }
         return sample;
+    }
+
+    static String label(Group.Condition.Kind kind) {
+        return kind.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** 1 if the group has this one of the {@link MetricCatalogue#CONDITION_KINDS}, 0 otherwise. */
+    public double condition(String kind) {
+        return number("condition." + kind);
     }
 
     boolean has(String key) {
