@@ -102,6 +102,9 @@ final class HistoryModel implements StateMachine {
     String misreadsIn = "";
     /** Whether its state can't be written. */
     boolean isUnreadable;
+
+    /** Is written before its state. */
+    Snapshot prefix = out -> {};
     /** Makes {@link #snapshot} throw an error. */
     boolean lacksClass;
 
@@ -196,6 +199,7 @@ final class HistoryModel implements StateMachine {
             if (isUnreadable) {
                 throw new IllegalStateException("the history can't be read");
             }
+            prefix.writeTo(out);
             node.written++;
             DataOutputStream data = new DataOutputStream(out);
             data.writeInt(copy.size());

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.consort.Delivery;
 import org.consort.Group;
 import org.consort.host.storage.LogFiles;
@@ -98,7 +99,44 @@ class ModelFailureTest {
         cluster.nodes.get("a").join(cluster.settings);
         cluster.nodes.get("a").close();
 
-        assertTrue(Files.exists(backupOf("a")));
+        assertEquals(1, backupsOf("a").size());
+    }
+
+    @Test
+    void a_second_failure_keeps_the_file_of_the_first() {
+        cluster.startAll("a", "b", "c");
+        failAlone("b");
+        cluster.network.keepsFiles = true;
+        cluster.start("b");
+        cluster.awaitTogether("a", "b", "c");
+
+        failAlone("b");
+
+        assertEquals(2, backupsOf("b").size());
+    }
+
+    @Test
+    void a_failing_disk_leaves_no_backup_that_lacks_an_intact_model() {
+        cluster.startAll("a");
+        cluster.history("a").prefix = out -> {
+            // The interrupt fails the write to the spool's file. Afterwards, the disk works again.
+            Thread.currentThread().interrupt();
+            try {
+                out.write(new byte[9 << 20]);
+            } finally {
+                Thread.interrupted();
+            }
+        };
+
+        failAlone("a");
+
+        assertEquals(List.of(), backupsOf("a"));
+    }
+
+    private void failAlone(String node) {
+        cluster.history(node).add("boom at " + node);
+        cluster.network.await("the failure", () -> cluster.group(node).state() == Group.State.LEFT);
+        cluster.nodes.get(node).close();
     }
 
     private void restoreFrom(String node) throws IOException {
@@ -106,8 +144,8 @@ class ModelFailureTest {
                 "all members end",
                 () -> cluster.nodes.values().stream()
                         .allMatch(each -> each.groups().isEmpty()));
-        Path backup = backupOf(node);
-        cluster.network.await("the backup", () -> Files.exists(backup));
+        cluster.network.await("the backup", () -> !backupsOf(node).isEmpty());
+        Path backup = backupsOf(node).get(0);
         List.of("a", "b", "c").forEach(cluster::kill);
         Path log = Path.of(cluster.network.environment("a").disk("orders").where());
         Files.copy(backup, Files.createDirectories(log).resolve(LogFiles.BACKUP));
@@ -115,8 +153,12 @@ class ModelFailureTest {
         cluster.startAll("a", "b", "c");
     }
 
-    private Path backupOf(String node) {
-        String line = Long.toHexString(cluster.group(node).view().line());
-        return cluster.network.environment(node).dataDirectory().path().resolve("failed-orders-" + line + ".backup");
+    private List<Path> backupsOf(String node) {
+        Path data = cluster.network.environment(node).dataDirectory().path();
+        return Stream.ofNullable(data.toFile().list())
+                .flatMap(Stream::of)
+                .filter(name -> name.matches("failed-orders-\\p{XDigit}+-\\d+\\.backup"))
+                .map(data::resolve)
+                .toList();
     }
 }

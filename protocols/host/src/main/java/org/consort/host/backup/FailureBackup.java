@@ -5,11 +5,9 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.consort.host.context.MemberContext;
@@ -75,13 +73,19 @@ public final class FailureBackup {
     private void save() {
         Path file = directory
                 .path()
-                .resolve("failed-" + group + "-" + Long.toHexString(head.view().line()) + ".backup");
+                .resolve("failed-" + group + "-" + Long.toHexString(head.view().line()) + "-" + head.lastIndex()
+                        + ".backup");
         LOG.info("group={} is saving the state of the failed member in {}", group, file);
         Map<String, Spool> spools = new TreeMap<>();
         try {
-            snapshots.forEach((name, snapshot) -> spool(name, snapshot).ifPresent(spool -> spools.put(name, spool)));
+            snapshots.forEach((name, snapshot) -> spools.put(name, spool(name, snapshot)));
+            // A full disk is not the model's fault, and a file without that model would hide a complete one elsewhere.
+            for (Spool spool : spools.values()) {
+                spool.checkWritten();
+            }
             Map<String, Snapshot> parts = new TreeMap<>();
             spools.forEach((name, spool) -> parts.put(name, out -> spool.open().transferTo(out)));
+            parts.keySet().removeAll(omitted.keySet());
             write(GroupSnapshot.of(head, parts), file);
             LOG.warn(
                     "CONSORT-H422 group={} the state of the failed member is saved in {}{}. If no member is left, see 'All members of a group in memory have failed' in docs/operations/backup.md",
@@ -95,19 +99,18 @@ public final class FailureBackup {
         }
     }
 
-    private Optional<Spool> spool(String model, Snapshot snapshot) {
+    private Spool spool(String model, Snapshot snapshot) {
         Spool spool = new Spool(directory.unrestricted());
         try (snapshot) {
             snapshot.writeTo(spool.output());
-            return Optional.of(spool);
         } catch (IOException | RuntimeException | Error e) {
             ChunkSender.discard(spool);
             omitted.put(model, e);
-            return Optional.empty();
         }
+        return spool;
     }
 
-    /** Replaces the file of an earlier failure only with a complete one. */
+    /** The file appears only when it is complete, and never replaces another one. */
     private void write(GroupSnapshot snapshot, Path file) throws IOException {
         PrivateDirectory.create(directory.path());
         Path partial = Files.createTempFile(directory.path(), "failed-", ".partial");
@@ -116,7 +119,7 @@ public final class FailureBackup {
                 BackupFile.write(group, snapshot::writeTo, List.of(), Channels.newOutputStream(channel));
                 channel.force(true);
             }
-            Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(partial, file);
         } finally {
             Files.deleteIfExists(partial);
         }

@@ -28,6 +28,7 @@ public final class Spool extends OutputStream {
     private long memoryBytes;
     private int used;
     private long flushed;
+    private @Nullable IOException failure;
 
     /** Creates an empty spool; if it needs a file, that is in this directory. */
     public Spool(DataDirectory directory) {
@@ -49,6 +50,13 @@ public final class Spool extends OutputStream {
     /** How many bytes were written. */
     public long length() {
         return flushed + used;
+    }
+
+    /** Throws the exception with which the disk has failed a write, if any. The writer may have wrapped or ignored it. */
+    public void checkWritten() throws IOException {
+        if (failure != null) {
+            throw failure;
+        }
     }
 
     @Override
@@ -95,6 +103,7 @@ public final class Spool extends OutputStream {
             return true;
         } catch (IOException e) {
             if (flushed >= fallbackBytes) {
+                failure = e;
                 throw e;
             }
             moveToMemory();
