@@ -19,10 +19,10 @@ def wait_until(what, condition, seconds=120):
     return result
 
 
-def post(endpoint, path, body):
+def post(endpoint, path, body, seconds=30):
     request = urllib.request.Request(f"http://{endpoint}/v3/{path}", json.dumps(body).encode())
     try:
-        return json.load(urllib.request.urlopen(request, timeout=30))
+        return json.load(urllib.request.urlopen(request, timeout=seconds))
     except urllib.error.HTTPError as error:
         return {"status": error.code, "error": json.load(error)["error"]}
 
