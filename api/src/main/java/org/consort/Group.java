@@ -58,9 +58,7 @@ public interface Group extends Messenger {
             DISK_FAILING,
             /** A model distrusts this node's state, but no other member has one. */
             STATE_DISTRUSTED,
-            /** This node has a copy of committed entries that the group lacks. */
-            LOG_QUARANTINED,
-            /** Another group with this name is running. */
+            /** Another group with this name is in reach, or a node whose log has diverged from that of this node. */
             OTHER_GROUP,
             /** This node can't send its state to joiners. */
             TRANSFER_FAILING,
@@ -282,6 +280,9 @@ public interface Group extends Messenger {
      * {@linkplain View#line line}. The new line wins if it ever meets the old one. All other members write the entries that only they had
      * to their divergence files and rejoin, even those that return later. <b>Entries that only unreachable members had are lost, even if
      * they were acknowledged.</b> An operator must therefore make this decision, and it is logged.
+     *
+     * <p>For a durable group, the new line is a new group ID, and no log joins or yields to it. The other reachable nodes leave. They and the
+     * missing ones join when an operator has moved their logs away.
      *
      * <p>Nothing changes if a reachable member can't run the stack. The same applies if the protocol still orders submissions at a
      * reachable member, unless {@code force} allows that.

@@ -26,4 +26,9 @@ public record Block(int origin, Delivery level, int entries, Slab slab, int offs
     public ByteBuffer bytes() {
         return slab.slice(offset, length);
     }
+
+    /** Returns an equal block with a slab of its own, on the heap. */
+    public Block copy() {
+        return new Block(origin, level, entries, Slab.copyOf(bytes()), 0, length);
+    }
 }

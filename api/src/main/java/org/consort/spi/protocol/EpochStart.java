@@ -8,7 +8,7 @@ import org.consort.View;
  * The state in which an epoch begins. It comes from the previous epoch or from a state transfer.
  *
  * @param epoch number of the epoch that begins
- * @param view the view in which it begins; this member is in it
+ * @param view the view in which it begins; this member is in it, unless it is {@linkplain Protocol#resume resumed}
  * @param nextIndex index of the next entry, greater than the view's. For a joiner it is the index right after its view. Members that begin
  *     an epoch together continue after the entry that ended the last one, or begin with view 1. A member that continues alone because an
  *     operator forced it begins right after its view

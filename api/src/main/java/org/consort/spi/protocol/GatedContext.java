@@ -67,12 +67,10 @@ public final class GatedContext implements ProtocolContext {
         return context.sync();
     }
 
-    /** Forwards the view, and then shuts this context. */
     @Override
-    public void resumed(View view) {
+    public void needsSnapshot(MemberId from) {
         if (!shut) {
-            shut();
-            context.resumed(view);
+            context.needsSnapshot(from);
         }
     }
 
@@ -109,8 +107,10 @@ public final class GatedContext implements ProtocolContext {
     }
 
     @Override
-    public void overwrites(boolean areCommitted) {
-        context.overwrites(areCommitted);
+    public void termBegins(long term) {
+        if (!shut) {
+            context.termBegins(term);
+        }
     }
 
     /** Forwards the event unless this context is shut. In either case, this member is then out of the group. */

@@ -102,6 +102,7 @@ public interface Protocol {
     /**
      * Asks for a view that contains this member. The new view assigns its ordinal; the one in the argument is ignored. The host repeats the call
      * while the member wants to join. The joiner starts when it gets the view's entry.
+     * A {@linkplain #resume resumed} process asks for itself. If it leads, it does so only when all members that are not among the {@link #replicas} are suspected.
      */
     void admit(Member joiner, long nowNanos);
 
@@ -170,34 +171,41 @@ public interface Protocol {
     }
 
     /**
-     * Recovers an epoch after so many members have crashed that the group could not continue. This is the first call after the records.
-     * A process acts as the {@link VoterId voter} whose disk it has, whether or not a member of that name is in the view. The protocol was
-     * created for an identity with the node's name, and with the disk in place of the incarnation. The host finds a frame's receiver by name.
-     *
-     * <p>The protocol accepts no submissions. Together with the other members that have returned, it finds out which entries may have been
-     * acknowledged, and delivers them. It then ends the epoch with a view of those members under their current identities:
-     * {@link ProtocolContext#resumed}.
+     * Restarts the protocol from its records, in place of {@link #start}. It delivers what the records show to be committed, and then takes part as the
+     * {@link VoterId voter} whose disk this node has. The process is not in the view yet: it delivers and installs what it has missed, until the host has
+     * asked to {@linkplain #admit admit} it and a view contains it. It gets no submissions, links or suspicions before that.
      *
      * @param start the state of the snapshot that belongs to the first record; without records, the beginning of the epoch
+     * @param self this process, with its disk
+     * @throws MalformedException if the records can't be decoded, or do not fit the snapshot
      */
-    default void resume(EpochStart start, long nowNanos) {
+    default void resume(EpochStart start, Member self, long nowNanos) {
         throw new IllegalStateException("this protocol stores no records");
     }
 
     /**
-     * Delivers the entries that this member's own records show to be committed. Called only after {@link #resume}, when the group turns out
-     * to be running, and followed by {@link #close}. The node then has to fetch only the later entries. A protocol may deliver less, or
-     * nothing.
+     * Lists the other processes that have a log of this group and are in contact, and replaces the previous list. Frames can be exchanged with them even if
+     * they are not in the view. Members of the view are sure to be listed only while this process is not one itself. A listed process replaces any other on the
+     * same disk. Only called for a protocol that stores records.
      */
-    default void deliverCommitted() {}
+    default void replicas(List<Member> present, long nowNanos) {}
 
-    /** Called only after {@link #resume}. If it is empty, a voter whose log ends in an earlier epoch can't help to recover this one. */
-    default Optional<RecoveredLog> recoveredLog() {
+    /**
+     * The first {@linkplain #recovered record} for another node, which continues from a snapshot of what is delivered here, as with Raft's InstallSnapshot.
+     *
+     * @return empty if this instance can't provide one now
+     */
+    default Optional<byte[]> snapshotRecord() {
         return Optional.empty();
     }
 
-    /** Reports that the process of a member, possibly this one, has restarted with this identity. Called only after {@link #resume}. */
-    default void returned(Member is) {}
+    /**
+     * The records that follow another node's {@link #snapshotRecord} of the same epoch. They keep this node's promises: its vote, and the entries that it has
+     * acknowledged but not delivered. The host then stops this instance, and {@linkplain #resume resumes} another one.
+     */
+    default List<byte[]> recordsToKeep() {
+        return List.of();
+    }
 
     /** Called when the time returned by {@link #nextDeadlineNanos} is reached. */
     void deadline(long nowNanos);

@@ -11,8 +11,8 @@ import org.consort.spi.MemoryShare;
 import org.consort.spi.transport.Channel;
 
 /**
- * The only way for a {@link Protocol} to act. Implemented by the host. Calls are on the group's thread unless a method says otherwise. The host never calls a
- * method of the protocol from within one.
+ * The only way for a {@link Protocol} to act. Implemented by the host. Calls are on the group's thread unless a method says otherwise. The host never calls a method of the protocol from within one,
+ * except for {@link Protocol#leader} and {@link Protocol#statistics}.
  */
 public interface ProtocolContext {
 
@@ -47,7 +47,7 @@ public interface ProtocolContext {
         return false;
     }
 
-    /** Installs a view that this member is in; {@code view.index()} is the next index of the log. */
+    /** Installs a view that this member is in, or any view before that if it was {@linkplain Protocol#resume resumed}; {@code view.index()} is the next index of the log. */
     void install(View view);
 
     /** Reports the fixed voters of a durable group: when this member first knows them, and then at the place of each change in the log. */
@@ -141,21 +141,16 @@ public interface ProtocolContext {
     }
 
     /**
-     * Reports that a {@linkplain Protocol#resume resumed} protocol is about to overwrite blocks in its records. The host first copies the log: if
-     * another voter's disk has lost data, this may be the last copy of acknowledged entries.
-     *
-     * @param areCommitted whether the records show that one of them was committed
+     * Reports that the entries that are delivered from now on were ordered in another term. Within an epoch, a term and an index must identify an entry and all
+     * before it. The host compares them to find logs that have diverged, for example because disks were copied. Only for a protocol that stores records.
      */
-    default void overwrites(boolean areCommitted) {}
+    default void termBegins(long term) {}
 
     /**
-     * Ends the recovery of a {@linkplain Protocol#resume resumed} protocol: everything that was ever acknowledged is delivered. The view is the last
-     * entry of the epoch, has the next index of the log, and says which members continue. The protocol delivers nothing more, but answers frames
-     * until it is closed.
+     * Reports that this node lacks entries that another one has compacted. The host fetches a snapshot from there, see {@link Protocol#snapshotRecord}. Repeat
+     * the call for as long as that is so. Only for a protocol that stores records.
      */
-    default void resumed(View view) {
-        throw new IllegalStateException("this protocol was not resumed");
-    }
+    default void needsSnapshot(MemberId from) {}
 
     /**
      * Asks for a call of {@link Protocol#burstEnd}, or of {@link Protocol#prepare} before the start. Any thread may call this at any time, even

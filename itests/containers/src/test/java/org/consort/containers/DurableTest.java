@@ -54,7 +54,7 @@ class DurableTest extends ContainerFixture {
         assertTrue(
                 next > acknowledged.get(acknowledged.size() - 1),
                 "index " + next + " comes behind all that was acknowledged: " + acknowledged);
-        assertTrue(homes.get(0).log().contains("log=resumed"), homes.get(0).log());
+        assertTrue(homes.get(0).log().contains("log=found"), homes.get(0).log());
 
         try (RowLoad load = new RowLoad(homes)) {
             growAndShrink(homes.get(0), load);

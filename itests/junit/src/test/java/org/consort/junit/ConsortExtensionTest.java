@@ -167,7 +167,7 @@ class ConsortExtensionTest {
 
             consort.awaitView("a", "b", "c");
             assertTrue(consort.group("a").readPoint().join().index() > before);
-            assertEquals(2, consort.group("a").epoch());
+            assertEquals(1, consort.group("a").epoch());
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.NetworkConditions;
@@ -30,17 +31,51 @@ final class DurableSchedules {
     }
 
     static Schedule of(long seed) {
-        return new DurableSchedules(seed).draw(seed);
+        return new DurableSchedules(seed).draw(seed, true);
     }
 
-    private Schedule draw(long seed) {
+    /** The same with fsyncs of up to 2 s, snapshots of up to a minute, disks that hang, and crashes during changes of the stack. */
+    static Schedule slow(long seed) {
+        DurableSchedules drawn = new DurableSchedules(seed);
+        drawn.addSlowFaults();
+        return drawn.draw(seed, false);
+    }
+
+    private void addSlowFaults() {
+        for (long more = random.between(1, 4); more > 0; more--) {
+            long millis = random.between(1, 8_000) >> random.below(5);
+            add(
+                    random.between(0, spanMillis),
+                    switch (random.below(3)) {
+                        case 0 -> new Fault.DiskHangs(name(), millis);
+                        case 1 -> new Fault.DiskSlow(name(), random.between(1, 2_000_000) >> random.below(6), millis);
+                        default ->
+                            new Fault.SnapshotsSlow(name(), random.between(1, 60_000) >> random.below(9), millis);
+                    });
+        }
+        for (long more = random.between(0, 3); more > 0; more--) {
+            long at = random.between(0, 2 * spanMillis);
+            add(
+                    at,
+                    new Fault.ChangeStack(
+                            name(),
+                            new ProtocolStack("quorum", settings()).with("log.bytes", String.valueOf(65_536 + more))));
+            add(
+                    at + random.between(0, 60),
+                    random.chance(0.4)
+                            ? new Fault.KillAll(random.chance(0.5), 200)
+                            : new Fault.Crash(name(), random.chance(0.5), random.between(1, 400)));
+        }
+    }
+
+    private Schedule draw(long seed, boolean mayLoseDisk) {
         NetworkConditions conditions = random.chance(0.5) ? NetworkConditions.fair() : NetworkConditions.any(random);
         long gapMicros = random.between(3_000, 20_000);
         Schedule.Load load = new Schedule.Load(spanMillis, gapMicros, random.chance(0.2) ? 3_000 : 150, 0.9);
         for (long kills = random.between(1, 3); kills > 0; kills--) {
             add(random.between(20, spanMillis), new Fault.KillAll(random.chance(0.5), random.between(1, 400)));
         }
-        boolean flips = members >= 3 && random.chance(0.2);
+        boolean flips = mayLoseDisk && members >= 3 && random.chance(0.2);
         for (long more = flips ? 0 : random.between(0, 4); more > 0; more--) {
             add(random.between(5, spanMillis), other());
         }

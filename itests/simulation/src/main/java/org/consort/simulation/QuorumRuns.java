@@ -54,6 +54,8 @@ public enum QuorumRuns implements Runs {
             seed -> SecurityChangeSchedules.in(TransportMigrationSchedules.in(changingProtocols(seed)))),
     /** Whole nodes with logs on disk, killed all together, with disks that fail. */
     DURABLE(Levels.DURABLE, DurableSchedules::of),
+    /** The same with disks that are slow or hang, and crashes during changes of the stack. */
+    DURABLE_SLOW(Levels.DURABLE, DurableSchedules::slow),
     /** The same with nodes that know only some of the others as seeds. */
     DURABLE_SEEDS(Levels.DURABLE_SEEDS, DurableSchedules::of),
     /** The same with two transports: a log that began on one may continue over the other. */

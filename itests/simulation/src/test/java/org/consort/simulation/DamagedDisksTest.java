@@ -18,7 +18,6 @@ import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.consort.Group;
 import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.database.Database;
@@ -34,6 +33,7 @@ import org.consort.testkit.sim.SeededRandom;
 import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.Trace;
+import org.consort.testkit.sim.VirtualClock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,23 +43,27 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Three or five durable nodes lose power while they write. A minority of their disks is damaged, and they start in a random order.
  *
  * <p>An acknowledged write must be served if intact disks of a majority of the voters hold it. If fewer hold it, the damaged disks may outvote
- * them, as in any Raft; then it must be served or set aside. The test searches the disks' bytes to find out who holds a write.
+ * them, as in any Raft; a node that knows it to be committed must then keep its log, and refuse the others. A node that does not know can't tell it from
+ * an entry that was never acknowledged, which every restart of a leader may have to drop. The test searches the disks' bytes to find out who holds a write.
  */
 class DamagedDisksTest {
 
     private static final long OUTAGE_MILLIS = 700;
+
+    /** A commit position is on disk after 100 ms and two writes. */
+    private static final long COMMIT_MILLIS = 120;
+
     private static final Pattern WRITE = Pattern.compile("write-[a-e]\\d{4}");
     private static final List<DiskFate> DAMAGE =
             List.of(DiskFate.TRUNCATED, DiskFate.ZEROED, DiskFate.FLIPPED, DiskFate.STALE, DiskFate.EMPTIED);
 
     private enum Ending {
         SERVED,
-        SET_ASIDE,
-        QUARANTINED
+        REFUSED
     }
 
     @FixedSeeds(100)
-    void what_an_intact_disk_holds_is_served_or_set_aside(Seeds.Chunk seeds) {
+    void what_an_intact_disk_holds_is_served_or_kept(Seeds.Chunk seeds) {
         seeds.forEach(DamagedDisksTest::run);
     }
 
@@ -135,6 +139,9 @@ class DamagedDisksTest {
         private final Map<String, Process> processes = new TreeMap<>();
         private final Map<String, Set<String>> held = new TreeMap<>();
 
+        private final Set<String> committed = new TreeSet<>();
+        private final Set<String> kept = new TreeSet<>();
+
         Writers(Set<String> damaged) {
             this.damaged = damaged;
         }
@@ -146,6 +153,21 @@ class DamagedDisksTest {
             } else if (!damaged.contains(process.name())) {
                 held.putIfAbsent(process.name(), writesIn(process, file -> !file.endsWith(".unfinished")));
             }
+        }
+
+        @Override
+        public void founded(VirtualClock clock) {
+            clock.after(
+                    (OUTAGE_MILLIS - COMMIT_MILLIS) * VirtualClock.MILLI,
+                    () -> processes.values().stream()
+                            .filter(process -> !damaged.contains(process.name()))
+                            .forEach(process -> committed.addAll(
+                                    process.group().get(Database.class).tables().keySet())));
+        }
+
+        @Override
+        public void movesLogAway(String node) {
+            kept.addAll(writesIn(processes.get(node), file -> true));
         }
 
         private void write(Process process, int number) {
@@ -184,22 +206,16 @@ class DamagedDisksTest {
                     .tables()
                     .keySet()
                     .forEach(lost::remove);
-            Set<String> aside = new TreeSet<>();
-            processes.values().forEach(process -> aside.addAll(writesIn(process, file -> file.startsWith("aside-"))));
             for (String write : lost) {
                 long holders = held.values().stream()
                         .filter(writes -> writes.contains(write))
                         .count();
                 assertTrue(2 * holders < processes.size(), run + write + " is not served, although a majority held it");
                 assertTrue(
-                        holders == 0 || aside.contains(write),
-                        run + write + " was on an intact disk, and is destroyed");
+                        !committed.contains(write) || kept.contains(write),
+                        run + write + " was committed on an intact disk, and is destroyed");
             }
-            if (processes.values().stream()
-                    .anyMatch(process -> process.group().status().has(Group.Condition.Kind.LOG_QUARANTINED))) {
-                return Ending.QUARANTINED;
-            }
-            return lost.stream().anyMatch(aside::contains) ? Ending.SET_ASIDE : Ending.SERVED;
+            return lost.stream().anyMatch(kept::contains) ? Ending.REFUSED : Ending.SERVED;
         }
     }
 }

@@ -23,6 +23,11 @@ class DurableSeedsTest {
         seeds.forEach(QuorumRuns.DURABLE::pass);
     }
 
+    @FixedSeeds(300)
+    void groups_outlive_slow_disks_and_crashes_during_stack_changes(Seeds.Chunk seeds) {
+        seeds.forEach(QuorumRuns.DURABLE_SLOW::pass);
+    }
+
     /**
      * A batch that was in two segments; a view with a member that had only an old log; an incarnation used twice; a
      * flipped header; a member that admits nobody; what a leader's disk never got.
@@ -40,10 +45,10 @@ class DurableSeedsTest {
 
     /**
      * A closed port that was reported while the group was moving there, so that it was false evidence (199, 531); one where a peer had only been
-     * looked for (1308); a snapshot that was dropped while the next incarnation read it (2432).
+     * looked for (1308); a snapshot that was dropped while the next incarnation read it (2432); a join request that was answered later, at the address of another transport (2021).
      */
     @ParameterizedTest
-    @ValueSource(longs = {199, 531, 1308, 2432})
+    @ValueSource(longs = {199, 531, 1308, 2021, 2432})
     void seeds_that_failed_once_while_logs_moved_pass(long seed) {
         QuorumRuns.DURABLE_TRANSPORTS.pass(seed);
     }

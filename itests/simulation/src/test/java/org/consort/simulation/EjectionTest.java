@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
 import org.consort.simulation.ControlWorkload.Application;
 import org.consort.simulation.ControlWorkload.Flaw;
@@ -35,10 +36,15 @@ class EjectionTest {
     }
 
     private static void pass(Flaw flaw) {
-        for (int seed = 1; seed <= Seeds.scaled(5); seed++) {
+        for (int seed = 1; seed <= Seeds.scaled(6, 2); seed++) {
             String what = flaw + ", seed " + seed;
             ControlWorkload control = new ControlWorkload(flaw);
-            ClusterSim.Plan plan = new ClusterSim.Plan(new RingFactory(), List.of(control), Map.of());
+            ClusterSim.Plan plan = seed % 2 == 0
+                    ? new ClusterSim.Plan(
+                            new QuorumFactory(),
+                            List.of(control),
+                            Map.of("quorum.storage", "durable", "storage.log.bytes", "4096"))
+                    : new ClusterSim.Plan(new RingFactory(), List.of(control), Map.of());
             SimResult result = ClusterSim.run(plan, Schedule.quiet(seed, 3).load(LOAD));
             result.orThrow(what);
             List<Application> settled = RejoinTest.settled(control, result);

@@ -5,49 +5,25 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import org.consort.Force;
 import org.consort.Group;
 import org.consort.Group.Condition.Kind;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
-import org.consort.View;
-import org.consort.VoterId;
-import org.consort.quorum.QuorumFactory;
-import org.consort.testkit.sim.Application;
 import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.RandomSchedules;
-import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
 import org.consort.testkit.sim.Seeds;
-import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.Trace;
-import org.consort.testkit.sim.VirtualClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Any majority of a durable group's voters serves, and no minority does. Only an operator changes the voters. */
 class FixedVotersTest {
-
-    private static final ClusterSim.Plan PLAN = new ClusterSim.Plan(
-            List.of(new QuorumFactory()),
-            List.of(),
-            Map.of("storage.log.bytes", "4096", "storage.segment.bytes", "4096"),
-            Optional.of(left -> false),
-            true);
 
     static LongStream seeds() {
         return LongStream.rangeClosed(1, Seeds.scaled(12, 2));
@@ -56,7 +32,7 @@ class FixedVotersTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void nodes_that_stop_in_turn_keep_their_votes(long seed) {
-        new Scenario(seed, 3)
+        new DurableScenario(seed, 3)
                 .then(new Fault.Leave("a"))
                 .serves("c")
                 .then(new Fault.Leave("b"))
@@ -73,7 +49,7 @@ class FixedVotersTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void a_voter_that_is_behind_completes_a_majority(long seed) {
-        new Scenario(seed, 3)
+        new DurableScenario(seed, 3)
                 .kill("c")
                 .serves("a")
                 .kill("b")
@@ -86,7 +62,7 @@ class FixedVotersTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void a_voter_that_has_missed_epochs_completes_a_majority(long seed) {
-        new Scenario(seed, 3)
+        new DurableScenario(seed, 3)
                 .kill("c")
                 .then(new Fault.ChangeStack(
                         "a",
@@ -103,7 +79,7 @@ class FixedVotersTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void a_voter_that_was_cut_off_completes_a_majority(long seed) {
-        new Scenario(seed, 3)
+        new DurableScenario(seed, 3)
                 .then(new Fault.Split(Set.of("c"), 1_200))
                 .kill("b")
                 .serves("c")
@@ -113,7 +89,7 @@ class FixedVotersTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void a_new_disk_has_no_vote_until_it_replaces_the_old_one(long seed) {
-        new Scenario(seed, 3)
+        new DurableScenario(seed, 3)
                 .then(new Fault.Kill("c", true, Fault.DiskFate.EMPTIED, 10))
                 .serves("c")
                 .kill("b")
@@ -130,7 +106,7 @@ class FixedVotersTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void a_group_grows_to_five_and_shrinks_to_three_without_its_leader(long seed) {
-        new Scenario(seed, 3)
+        new DurableScenario(seed, 3)
                 .start("d")
                 .start("e")
                 .hasVoters("e", "a b c")
@@ -147,7 +123,7 @@ class FixedVotersTest {
 
     @Test
     void a_change_that_would_lose_the_majority_is_refused() {
-        new Scenario(1, 3)
+        new DurableScenario(1, 3)
                 .kill("c")
                 .isRefused("a", "b", "", "have no majority without c")
                 .isRefused("a", "a b c", "", "needs 1 to 255 voters")
@@ -162,7 +138,7 @@ class FixedVotersTest {
 
     @Test
     void the_status_says_how_many_more_failures_the_group_can_bear() {
-        new Scenario(2, 5)
+        new DurableScenario(2, 5)
                 .has("a", status -> status.isHealthy() && status.failureTolerance() == 2)
                 .kill("a")
                 .has("b", status -> status.has(Kind.VOTER_MISSING) && status.failureTolerance() == 1)
@@ -181,7 +157,7 @@ class FixedVotersTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void a_voter_with_a_full_disk_does_not_keep_a_healthy_one_out(long seed) {
-        new Scenario(seed, 3)
+        new DurableScenario(seed, 3)
                 .then(new Fault.DiskFull("b", 60_000), 1)
                 .kill("c")
                 .start("c")
@@ -192,7 +168,7 @@ class FixedVotersTest {
 
     @Test
     void a_change_that_too_few_disks_can_store_does_not_stop_the_group() {
-        new Scenario(2, 3)
+        new DurableScenario(2, 3)
                 .then(new Fault.DiskFull("c", 60_000))
                 .expect(
                         "a",
@@ -207,7 +183,7 @@ class FixedVotersTest {
     @Test
     void a_group_that_returns_to_disk_does_not_wait_for_its_founders() {
         ProtocolStack quorum = ProtocolStack.of("quorum");
-        new Scenario(2, 3)
+        new DurableScenario(2, 3)
                 .start("d")
                 .start("e")
                 .changes("c", "a b", "d e")
@@ -224,7 +200,7 @@ class FixedVotersTest {
     void a_change_to_disk_is_not_done_before_the_state_is_on_disk() {
         ProtocolStack quorum = ProtocolStack.of("quorum");
         CompletableFuture<Object> change = new CompletableFuture<>();
-        new Scenario(1, 1)
+        new DurableScenario(1, 1)
                 .then(new Fault.ChangeStack("a", quorum.with("storage", "memory")))
                 .then(new Fault.DiskFull("a", 750), 10)
                 .expect(
@@ -241,7 +217,7 @@ class FixedVotersTest {
     @Test
     void a_change_to_disk_is_refused_if_a_member_has_no_space() {
         ProtocolStack quorum = ProtocolStack.of("quorum");
-        new Scenario(1, 2)
+        new DurableScenario(1, 2)
                 .then(new Fault.ChangeStack("a", quorum.with("storage", "memory")))
                 .then(new Fault.DiskSmall("b", 0))
                 .expect(
@@ -255,7 +231,7 @@ class FixedVotersTest {
 
     @Test
     void the_only_voter_can_leave_its_learners() {
-        new Scenario(2, 3)
+        new DurableScenario(2, 3)
                 .changes("a", "b c", "")
                 .then(new Fault.Leave("a"))
                 .has("a", status -> status.state() == Group.State.LEFT)
@@ -267,7 +243,7 @@ class FixedVotersTest {
     @Test
     void no_write_is_acknowledged_before_all_configured_members_vote() {
         List<Integer> voters = new ArrayList<>();
-        ClusterSim.runOnce(PLAN, new Scenario(2, 5).schedule, Trace.none(), process -> {
+        ClusterSim.runOnce(DurableScenario.PLAN, new DurableScenario(2, 5).schedule, Trace.none(), process -> {
                     Group group = process.group();
                     var unused = group.joined()
                             .thenCompose(view -> group.submit(ByteBuffer.allocate(1)))
@@ -281,7 +257,7 @@ class FixedVotersTest {
     @Test
     void a_founder_that_has_lost_the_end_of_its_log_does_not_resume_alone() {
         for (long seed = 1; seed <= 12; seed++) {
-            new Scenario(seed, 3)
+            new DurableScenario(seed, 3)
                     .then(new Fault.Kill("b", true, Fault.DiskFate.KEPT, -1), 0)
                     .then(new Fault.Kill("c", true, Fault.DiskFate.KEPT, -1), 0)
                     .then(new Fault.Kill("a", true, Fault.DiskFate.ZEROED, 1))
@@ -296,44 +272,13 @@ class FixedVotersTest {
 
     @Test
     void a_voter_that_has_caught_up_keeps_recovering_when_it_meets_a_blocked_member() {
-        new Scenario(2, 5)
+        new DurableScenario(2, 5)
                 .kill("c")
                 .pause(1_000)
                 .then(new Fault.Pause("d", 4_000))
                 .kill("b")
                 .kill("e")
                 .start("c")
-                .pause(2_000)
-                .serves("c")
-                .run();
-    }
-
-    /** Whatever they acknowledged would be lost when they yield. */
-    @Test
-    void the_old_majority_does_not_resume_while_the_forced_group_is_blocked() {
-        new Scenario(1, 5)
-                .kill("c")
-                .kill("d")
-                .kill("e")
-                .then(new Fault.Force("a", ProtocolStack.of("quorum").with("storage", "durable"), Force.IF_BLOCKED))
-                .serves("b")
-                .kill("b")
-                .start("c")
-                .start("d")
-                .start("e")
-                .pause(2_000)
-                .has("c", status -> status.view().isEmpty())
-                .expect(
-                        "c",
-                        "a reason",
-                        group -> CompletableFuture.completedFuture(group.stateDetail()),
-                        outcome -> outcome.toString().contains("was forced to continue without it"))
-                .expect(
-                        "c",
-                        "a refusal",
-                        group -> group.changeStack(group.stack(), Force.IF_BLOCKED),
-                        outcome -> outcome.toString().contains("a has newer state"))
-                .start("b")
                 .pause(2_000)
                 .serves("c")
                 .run();
@@ -348,7 +293,7 @@ class FixedVotersTest {
     static void churn(long seed) {
         SeededRandom random = new SeededRandom(seed);
         int size = seed % 2 == 0 && random.chance(0.5) ? 5 : 3;
-        Scenario scenario = new Scenario(seed, size);
+        DurableScenario scenario = new DurableScenario(seed, size);
         List<String> running = new ArrayList<>(List.of("a", "b", "c", "d", "e").subList(0, size));
         for (long steps = random.between(2, 10); steps > 0 || running.size() != size / 2 + 1; steps--) {
             String who = RandomSchedules.name(random.below(size));
@@ -361,156 +306,5 @@ class FixedVotersTest {
             }
         }
         scenario.pause(3_000).serves(running.get(0)).run();
-    }
-
-    /** Steps in virtual time, under a constant load and with all of the simulator's checkers. */
-    private static final class Scenario implements Application {
-
-        private static final long STEP_MILLIS = 700;
-        private static final long RECOVERY_MILLIS = 2_500;
-
-        private record Step(long atMillis, String node, Consumer<Group> action) {}
-
-        private final Schedule schedule;
-        private final List<Schedule.Timed> faults = new ArrayList<>();
-        private final List<Step> steps = new ArrayList<>();
-        private final List<String> problems = new ArrayList<>();
-        private final Map<String, Process> processes = new TreeMap<>();
-        private long nowMillis = 100;
-
-        Scenario(long seed, int size) {
-            schedule = Schedule.quiet(seed, size)
-                    .policy(seed % 2 == 0 ? View.Policy.STATIC : View.Policy.MAJORITY)
-                    .settings(Map.of("storage", "durable", "election.timeout.ms", "150"));
-        }
-
-        Scenario pause(long millis) {
-            nowMillis += millis;
-            return this;
-        }
-
-        Scenario then(Fault fault, long pauseMillis) {
-            faults.add(Schedule.at(nowMillis, fault));
-            return pause(pauseMillis);
-        }
-
-        Scenario then(Fault fault) {
-            return then(fault, STEP_MILLIS);
-        }
-
-        Scenario kill(String node) {
-            return then(new Fault.Kill(node, true, Fault.DiskFate.KEPT, -1));
-        }
-
-        Scenario start(String node) {
-            return then(new Fault.Join(node));
-        }
-
-        Scenario serves(String node) {
-            return pause(RECOVERY_MILLIS)
-                    .expect(
-                            node,
-                            "a receipt",
-                            group -> group.submit(ByteBuffer.allocate(1)),
-                            Outcome.Done.class::isInstance);
-        }
-
-        Scenario doesNotServe(String node) {
-            return pause(STEP_MILLIS)
-                    .expect(
-                            node,
-                            "no receipt",
-                            group -> group.submit(ByteBuffer.allocate(1)),
-                            outcome -> !(outcome instanceof Outcome.Done));
-        }
-
-        Scenario changes(String node, String remove, String add) {
-            return expect(
-                    node,
-                    "other voters",
-                    group -> group.changeVoters(names(remove), names(add)),
-                    Outcome.Done.class::isInstance);
-        }
-
-        Scenario isRefused(String node, String remove, String add, String why) {
-            return expect(
-                    node,
-                    why,
-                    group -> group.changeVoters(names(remove), names(add)),
-                    outcome -> outcome instanceof Outcome.NotExecuted
-                            && outcome.toString().contains(why));
-        }
-
-        Scenario hasVoters(String node, String voters) {
-            return has(
-                    node,
-                    status -> status.voters().stream()
-                            .map(VoterId::name)
-                            .collect(Collectors.toSet())
-                            .equals(names(voters)));
-        }
-
-        Scenario has(String node, Predicate<Group.Status> isRight) {
-            return expect(
-                    node,
-                    "another status",
-                    group -> CompletableFuture.completedFuture(group.status()),
-                    outcome -> isRight.test((Group.Status) outcome.orThrow()));
-        }
-
-        private static Set<String> names(String text) {
-            return text.isEmpty() ? Set.of() : Set.of(text.split(" "));
-        }
-
-        Scenario expect(
-                String node,
-                String what,
-                Function<Group, CompletableFuture<?>> request,
-                Predicate<Outcome<?>> isRight) {
-            AtomicReference<Outcome<?>> outcome = new AtomicReference<>(new Outcome.Unknown<>("no answer"));
-            steps.add(new Step(nowMillis, node, group -> {
-                var unused = Outcome.of(request.apply(group)).thenAccept(outcome::set);
-            }));
-            long dueMillis = pause(STEP_MILLIS).nowMillis;
-            steps.add(new Step(dueMillis, node, group -> {
-                if (!isRight.test(outcome.get())) {
-                    problems.add("at " + dueMillis + " ms, " + node + " expected " + what + ", but got " + outcome
-                            + ". " + group.stateDetail());
-                }
-            }));
-            return pause(10);
-        }
-
-        @Override
-        public boolean changesVoters() {
-            return true;
-        }
-
-        @Override
-        public void started(Process process) {
-            processes.put(process.name(), process);
-        }
-
-        @Override
-        public void founded(VirtualClock clock) {
-            for (Step step : List.copyOf(steps)) {
-                clock.after(step.atMillis() * VirtualClock.MILLI, () -> {
-                    Process process = Objects.requireNonNull(processes.get(step.node()));
-                    process.after(0, () -> {
-                        steps.remove(step);
-                        step.action().accept(process.group());
-                    });
-                });
-            }
-        }
-
-        void run() {
-            Schedule whole =
-                    schedule.load(new Schedule.Load(nowMillis, 60_000, 600, 1)).withExtraFaults(faults);
-            SimResult result = ClusterSim.runOnce(PLAN, whole, Trace.none(), this);
-            assertEquals(List.of(), problems, "seed " + schedule.seed());
-            result.orThrow("FixedVotersTest");
-            assertEquals(List.of(), steps, "steps that did not run");
-        }
     }
 }

@@ -169,7 +169,7 @@ class ForceTest {
         }
     }
 
-    /** A member that comes back alone finds the forced group; two that come back together first continue with the old log, and then give way. */
+    /** The forced group refuses them until the operator has moved their logs away. */
     @Test
     void members_that_come_back_with_their_logs_on_disk_join_the_forced_line() {
         for (long seed = 1; seed <= Seeds.scaled(10, 2); seed++) {
@@ -229,9 +229,8 @@ class ForceTest {
         }
     }
 
-    /** All members of one side had restarted and met the other side. They gave up their logs to join it, and were refused for having them. */
     @Test
-    void members_on_disk_give_way_though_those_that_let_them_in_die() {
+    void an_operator_can_unite_two_forced_sides_on_disk_amid_crashes() {
         for (long seed = 1; seed <= Seeds.scaled(60); seed++) {
             SeededRandom random = new SeededRandom(seed);
             List<Schedule.Timed> faults = new ArrayList<>(List.of(
@@ -268,43 +267,21 @@ class ForceTest {
         Seeds.fresh("quorum FORCED_DURABLE", 20).forEach(QuorumRuns.FORCED_DURABLE::pass);
     }
 
-    /**
-     * A member whose disk was full set its old log aside to join the others, could write no new one, and founded the
-     * group again when all processes were killed and it was the first to be back.
-     */
-    @Test
-    void a_member_that_has_only_a_log_set_aside_founds_no_group() {
-        QuorumRuns.FORCED_DURABLE.pass(1_841_016_462_035_981L);
-    }
-
-    /**
-     * A member that gave way moved to the transport of the side that prevailed, forgot on the way that it was to join
-     * without its log, and went back to the transport that the log named, repeatedly.
-     */
     @ParameterizedTest
-    @ValueSource(longs = {509_654, 1_841_016_462_038_859L})
-    void who_gives_way_gets_to_a_group_on_another_transport(long seed) {
+    @ValueSource(
+            longs = {
+                2971,
+                4014,
+                4142,
+                509_654,
+                701_094,
+                1_841_016_462_035_981L,
+                1_841_016_462_038_859L,
+                1_841_071_479_702_531L,
+                1_797_921_477_002_292L
+            })
+    void seeds_on_disk_that_failed_once_pass(long seed) {
         QuorumRuns.FORCED_DURABLE.pass(seed);
-    }
-
-    /**
-     * A node that was forced became a member, and still moved to the transport that its old log named; one whose log
-     * was of another group moved to that group's transport, was refused there, and returned to the one that its log
-     * named, repeatedly.
-     */
-    @ParameterizedTest
-    @ValueSource(longs = {1_841_071_479_702_531L, 1_797_921_477_002_292L})
-    void a_node_moves_only_to_a_transport_where_it_may_join(long seed) {
-        QuorumRuns.FORCED_DURABLE.pass(seed);
-    }
-
-    /**
-     * A voter came back while the others still admitted joiners, though they could not continue without its vote: it
-     * waited forever to be admitted.
-     */
-    @Test
-    void a_voter_that_can_not_be_let_in_votes() {
-        QuorumRuns.FORCED_DURABLE.pass(701_094);
     }
 
     /**
@@ -313,22 +290,15 @@ class ForceTest {
      */
     @Test
     void an_undecided_view_is_installed_on_the_forced_line() {
-        long seed = 5_220;
-        SimResult result = QuorumRuns.FORCED_DURABLE.run(seed);
-        result.orThrow(QuorumRuns.FORCED_DURABLE.replayCommand(seed));
-
-        View first = forced(result).stream()
-                .filter(view -> View.forces(view.line()) == 2)
-                .findFirst()
-                .orElseThrow();
-        assertEquals(2, first.size(), "the second forced line does not begin with the undecided view: " + first);
-    }
-
-    /** A side that gave way found its log again, and continued alone with it forever. */
-    @ParameterizedTest
-    @ValueSource(longs = {2971, 4014, 4142})
-    void a_side_that_gives_way_does_not_go_on_from_its_log(long seed) {
-        QuorumRuns.FORCED_DURABLE.pass(seed);
+        SimResult result = QuorumRuns.kept(Schedule.quiet(1, 3)
+                .load(LOAD)
+                .faults(
+                        at(300, new Fault.DiskHangs("b", 1_000)),
+                        at(300, new Fault.Crash("c", true, -1)),
+                        at(800, new Fault.Crash("b", false, -1)),
+                        at(2_000, new Fault.Force("a", DURABLE, Force.IF_BLOCKED))));
+        result.orThrow("ForceTest with an undecided view");
+        assertEquals(2, forced(result).get(0).size(), "the forced line does not begin with the undecided view");
     }
 
     private static void endsOnOneLine(SimResult result, long seed) {

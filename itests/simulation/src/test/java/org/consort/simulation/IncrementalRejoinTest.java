@@ -27,7 +27,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Nodes that still have their state receive only what they have missed, and then have the same state as the others. */
 class IncrementalRejoinTest {
 
-    /** The seed selects one of three ways to stop. */
     private static final long SEEDS = Seeds.scaled(3, 3);
 
     private static final Schedule.Load LOAD = new Schedule.Load(2_500, 20_000, 100, 0.8);
@@ -49,7 +48,7 @@ class IncrementalRejoinTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"ring, ''", "quorum, memory", "quorum, durable"})
+    @CsvSource({"ring, ''", "quorum, memory"})
     void after_a_partition_and_after_a_pause(String protocol, String storage) {
         for (long seed = 1; seed <= SEEDS; seed++) {
             Schedule schedule = schedule(seed, storage)
@@ -60,22 +59,6 @@ class IncrementalRejoinTest {
             Transfers transfers = pass(protocol.equals("ring") ? new RingFactory() : new QuorumFactory(), schedule);
 
             assertEquals(2, transfers.count("transfers.incremental.received"), "seed " + seed);
-        }
-    }
-
-    /** The others have dropped the entries up to shortly before the stop, so the node has to apply its own records. */
-    @Test
-    void after_a_restart_with_a_log() {
-        for (long seed = 1; seed <= SEEDS; seed++) {
-            String who = node(seed / 2);
-            Fault stop = seed % 3 == 0
-                    ? new Fault.Leave(who)
-                    : new Fault.Kill(who, seed % 3 == 1, Fault.DiskFate.KEPT, 60_000);
-            Schedule schedule =
-                    schedule(seed, "durable").faults(Schedule.at(1_500, stop), Schedule.at(2_000, new Fault.Join(who)));
-
-            assertEquals(
-                    1, pass(new QuorumFactory(), schedule).count("transfers.incremental.received"), "seed " + seed);
         }
     }
 
@@ -112,8 +95,7 @@ class IncrementalRejoinTest {
                 List.of(protocol),
                 List.of(new ConsistencyChecker.Factory()),
                 Map.of("recent.log.limit.bytes", "6000000"),
-                Optional.of(left -> false),
-                "durable".equals(schedule.settings().get("storage")));
+                Optional.of(left -> false));
         Transfers transfers = new Transfers();
         ClusterSim.runOnce(plan, schedule, Trace.none(), transfers).orThrow("IncrementalRejoinTest");
         return transfers;

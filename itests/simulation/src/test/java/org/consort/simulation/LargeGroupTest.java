@@ -3,6 +3,7 @@ package org.consort.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,8 @@ import org.consort.View;
 import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
 import org.consort.simulation.SilentMemberTest.Failure;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.Slab;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.check.SubmissionTag;
@@ -132,7 +135,23 @@ class LargeGroupTest {
         run(sim, 1_000, () -> false);
         sim.inject(new Fault.Pause("b", 10_000));
 
-        sim.call("a", machine -> machine.diskFails("planted", sim.clock().nowNanos()));
+        // A refusal from a later term deposes the leader, and its disk keeps it from campaigning.
+        View view = sim.view("a").orElseThrow();
+        ByteBuffer refusal = new ByteWriter()
+                .putByte(3)
+                .putLong(view.line())
+                .putLong(2)
+                .putLong(0)
+                .buffer();
+        sim.call("a", machine -> {
+            machine.diskFails("planted", sim.clock().nowNanos());
+            machine.frame(
+                    view.members().get(1).id(),
+                    Slab.copyOf(refusal),
+                    0,
+                    refusal.limit(),
+                    sim.clock().nowNanos());
+        });
 
         assertTrue(run(
                 sim, 400, () -> "leader".equals(sim.machine("c").statistics().get("quorum.role"))));

@@ -21,10 +21,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.GroupListener;
-import org.consort.Member;
-import org.consort.MemberId;
 import org.consort.Message;
-import org.consort.View;
 import org.consort.control.Change;
 import org.consort.control.Control;
 import org.consort.control.InlineHandler;
@@ -45,7 +42,6 @@ import org.consort.services.machine.ServicesFactory;
 import org.consort.spi.Settings;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
-import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 import org.consort.testkit.sim.Application;
 import org.consort.testkit.sim.ClusterSim;
@@ -72,24 +68,19 @@ class OutageTest {
 
     private enum Flaw {
         NONE,
-        SHOWS_THE_REPLAY,
         CLOCKS_STAND_STILL,
         CLOCKS_RUN_FAST
     }
 
     @Test
     void nothing_goes_back_and_a_time_to_live_includes_the_outage() {
-        LongStream.concat(LongStream.range(0, 3), Seeds.fresh("outages", 9))
+        LongStream.concat(LongStream.range(0, 4), Seeds.fresh("outages", 9))
                 .forEach(seed -> assertEquals(Set.of(), run(seed, Flaw.NONE), "seed " + seed));
     }
 
     @ParameterizedTest
     @Tag("full")
-    @CsvSource({
-        "SHOWS_THE_REPLAY, the revision goes back",
-        "CLOCKS_STAND_STILL, a row expires late",
-        "CLOCKS_RUN_FAST, a row expires early"
-    })
+    @CsvSource({"CLOCKS_STAND_STILL, a row expires late", "CLOCKS_RUN_FAST, a row expires early"})
     void a_planted_flaw_is_caught(Flaw flaw, String violation) {
         assertTrue(run(0, flaw).contains(violation));
     }
@@ -98,9 +89,10 @@ class OutageTest {
         SeededRandom random = new SeededRandom(seed);
         long at = random.between(500, 1_000);
         long millis = random.between(2_000, 3_000);
-        Stream<Fault> faults = switch ((int) (seed % 3)) {
+        Stream<Fault> faults = switch ((int) (seed % 4)) {
             case 0 -> Stream.of("b", "c").map(who -> new Fault.Kill(who, true, Fault.DiskFate.KEPT, millis));
             case 1 -> Stream.of("a", "b").map(who -> new Fault.Pause(who, millis));
+            case 3 -> Stream.of(new Fault.Split(Set.of("a"), millis));
             default -> Stream.of(new Fault.KillAll(true, millis));
         };
         List<Client> clients = new ArrayList<>();
@@ -246,7 +238,6 @@ class OutageTest {
                     case NONE -> model.machine(withClocks(context, nanos));
                     case CLOCKS_STAND_STILL -> model.machine(withClocks(context, () -> 0));
                     case CLOCKS_RUN_FAST -> model.machine(withClocks(context, () -> 2 * nanos.getAsLong()));
-                    case SHOWS_THE_REPLAY -> inEveryView(model.machine(context), group.self());
                 });
             }
         };
@@ -260,25 +251,6 @@ class OutageTest {
                     case "nanoTime" -> nanos.getAsLong();
                     case "wallClockMillis" -> TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong());
                     default -> method.invoke(context, arguments);
-                });
-    }
-
-    private static StateMachine inEveryView(StateMachine machine, MemberId id) {
-        return (StateMachine) Proxy.newProxyInstance(
-                OutageTest.class.getClassLoader(), new Class<?>[] {StateMachine.class}, (self, method, arguments) -> {
-                    if (arguments != null && arguments[0] instanceof View view && !view.contains(id)) {
-                        List<Member> members = new ArrayList<>(view.members());
-                        members.add(new Member(view.nextOrdinal(), id, Map.of(), Map.of()));
-                        arguments[0] = new View(
-                                view.line(),
-                                view.number(),
-                                view.index(),
-                                view.policy(),
-                                view.quorumOf(),
-                                view.nextOrdinal() + 1,
-                                members);
-                    }
-                    return method.invoke(machine, arguments);
                 });
     }
 }

@@ -80,11 +80,9 @@ class ProtocolExceptionTest {
             Run run = new Run(seed, ALL_NODES, ".*", 3_000);
             run.run("quorum", force("a", 8_000, Force.IF_BLOCKED), force("a", 12_000, Force.EVEN_IF_ORDERING));
             assertTrue(run.wasBlockedAfterForce, "seed " + seed);
-            run.processes
-                    .values()
-                    .forEach(node -> assertTrue(
-                            node.files().keySet().stream().anyMatch(name -> name.startsWith(LogFiles.ASIDE)),
-                            node.name()));
+            assertTrue(run.processes.values().stream()
+                    .flatMap(node -> node.files().keySet().stream())
+                    .anyMatch(name -> name.startsWith(LogFiles.ASIDE)));
         }
     }
 

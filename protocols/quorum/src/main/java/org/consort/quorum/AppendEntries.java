@@ -41,24 +41,19 @@ record AppendEntries(
     private static final long UNANSWERED_LIMIT_NANOS = 3_600_000_000_000L;
     private static final int ENTRIES_LIMIT = 1 << 12;
 
-    /**
-     * The progress of the group.
-     *
-     * @param whole true if blocks are sent completely even to their origins, which do not have them any more
-     */
+    /** The progress of the group. */
     record Marks(
             long committed,
             long held,
             long round,
             boolean stuck,
             boolean quiescent,
-            boolean whole,
             long nowNanos,
             long unansweredNanos) {}
 
     /** Writes the next entries for a member, as many as fit. Returns how many. */
     static int write(Frame frame, RaftLog log, Progress to, Marks marks) {
-        int receiver = marks.whole() ? LogRecords.NOBODY : to.ordinal();
+        int receiver = log.ordinalOf(to.id());
         long before = to.next() - 1;
         frame.putLong(before).putLong(log.termAt(before));
         frame.putLong(marks.committed()).putLong(marks.held()).putLong(marks.round());
@@ -136,11 +131,8 @@ record AppendEntries(
 
     /** Adds the index of the group's log to the content that was read: views are sent without it. */
     static EntryContent at(EntryContent content, long index) {
-        if (content instanceof EntryContent.ViewEntry viewEntry) {
-            return new EntryContent.ViewEntry(at(viewEntry.view(), index));
-        }
-        return content instanceof EntryContent.EpochEnd end
-                ? new EntryContent.EpochEnd(at(end.view(), index))
+        return content instanceof EntryContent.ViewEntry entry
+                ? new EntryContent.ViewEntry(at(entry.view(), index))
                 : content;
     }
 

@@ -14,41 +14,37 @@ final class CommitDelivery {
     static final String LEFT_OUT = "the other members continued without this member";
 
     private final MemberId self;
-    private final int ordinal;
     private final RaftLog log;
     private final DurableState durable;
     private final MemberStatus status;
+    private final VoterBinding binding;
     private final GatedContext host;
     private final SequenceNumbers broadcast = new SequenceNumbers();
     private final PendingBlocks pending;
-    private final boolean resumed;
     private View view;
     private long committed;
     private long delivered;
     private long nextIndex;
     private boolean isWitness;
-    private long recoveredCommit;
     private boolean isFounding;
 
-    CommitDelivery(RaftContext context, PendingBlocks pending) {
+    CommitDelivery(RaftContext context, PendingBlocks pending, View view) {
         this.self = context.self();
-        this.ordinal = context.ordinal();
         this.log = context.log();
         this.durable = context.durable();
         this.status = context.status();
+        this.binding = context.binding();
         this.host = context.host();
         this.pending = pending;
-        this.resumed = context.resumed();
-        this.view = log.view();
-        begin();
+        this.view = view;
     }
 
-    /** Starts at the base of the log. */
-    void begin() {
-        committed = log.base().position();
+    /** Starts after a position of the log, which the state has reached. */
+    void begin(LogBase after) {
+        committed = after.position();
         delivered = committed;
-        nextIndex = log.base().nextIndex();
-        reportVoters(log.base().config());
+        nextIndex = after.nextIndex();
+        reportVoters(after.config());
     }
 
     private void reportVoters(VoterConfiguration stored) {
@@ -63,20 +59,11 @@ final class CommitDelivery {
         return isFounding;
     }
 
-    /** The position up to which the records of an earlier process show the log to be committed. */
-    long recoveredCommit() {
-        return recoveredCommit;
-    }
-
-    void recoveredCommit(long position) {
-        recoveredCommit = position;
-    }
-
     /** Continues at the base of the log after a gap. Nothing is delivered any more, but this member still stores entries and votes. */
     void becomeWitness() {
         isWitness = true;
-        begin();
-        pending.committed(log.lastNumber(ordinal));
+        begin(log.base());
+        pending.committed(log.lastNumber(pending.ordinal()));
         enter(log.view());
     }
 
@@ -85,13 +72,14 @@ final class CommitDelivery {
         return isWitness;
     }
 
-    /** Starts at the position of a snapshot. */
-    void restore(long position, long index, View at) {
-        committed = position;
-        delivered = position;
-        nextIndex = index;
-        view = at;
-        reportVoters(log.baseAfter(position).config());
+    /** False until a process that has restarted is in a view. */
+    boolean isMember() {
+        return pending.ordinal() >= 0;
+    }
+
+    /** Whether nobody should wait for a process. The host reports suspicions only to members. */
+    boolean isGone(MemberId process) {
+        return isMember() ? status.isGone(process) : !binding.isReplica(process);
     }
 
     /** The last position that is known to be committed. */
@@ -131,7 +119,7 @@ final class CommitDelivery {
      */
     void onAppended(LogEntry entry) {
         if (entry.content() instanceof EntryContent.BlockEntry blockEntry
-                && blockEntry.block().origin() != ordinal) {
+                && blockEntry.block().origin() != pending.ordinal()) {
             deliverBestEffort(blockEntry.number(), blockEntry.block());
         }
     }
@@ -140,7 +128,7 @@ final class CommitDelivery {
     void deliverBestEffort(long number, Block block) {
         int origin = block.origin();
         boolean isFirst =
-                !resumed && !isWitness && block.level() == Delivery.BEST_EFFORT && number > broadcast.of(origin);
+                isMember() && !isWitness && block.level() == Delivery.BEST_EFFORT && number > broadcast.of(origin);
         if (isFirst && origin < view.nextOrdinal()) {
             broadcast.set(origin, number);
             host.deliver(block, nextIndex - 1);
@@ -154,12 +142,13 @@ final class CommitDelivery {
             LogEntry entry = log.at(++delivered);
             nextIndex = entry.nextIndex();
             any = true;
+            if (durable.isDurable() && entry.term() != log.termAt(delivered - 1)) {
+                host.termBegins(entry.term());
+            }
             if (entry.content() instanceof EntryContent.BlockEntry blockEntry) {
                 deliver(entry, blockEntry);
             } else if (entry.content() instanceof EntryContent.ViewEntry viewEntry) {
                 enter(viewEntry.view());
-            } else if (entry.content() instanceof EntryContent.EpochEnd end) {
-                host.resumed(end.view());
             } else if (entry.content() instanceof EntryContent.ConfigurationEntry configuration) {
                 reportVoters(configuration.config());
             }
@@ -172,17 +161,14 @@ final class CommitDelivery {
         if (block.level() != Delivery.BEST_EFFORT && !isWitness) {
             host.deliver(block, block.level() == Delivery.ATOMIC ? entry.index() : entry.index() - 1);
         }
-        if (block.origin() == ordinal && !resumed) {
+        if (block.origin() == pending.ordinal()) {
             pending.committed(blockEntry.number());
         }
     }
 
     private void enter(View next) {
-        if (resumed) {
-            // A voter takes part in the recovery whether or not it was a member.
-            view = next;
-            host.install(next);
-            return;
+        if (!isMember() && next.contains(self)) {
+            pending.admitted(next.members().get(next.rankOf(self)).ordinal());
         }
         boolean leaves = status.isLeaving(self);
         status.enter(view, next);
@@ -192,7 +178,9 @@ final class CommitDelivery {
             }
         }
         view = next;
-        if (!next.contains(self)) {
+        if (!isMember()) {
+            host.install(next);
+        } else if (!next.contains(self)) {
             host.excluded(leaves && !isWitness ? LEFT : LEFT_OUT);
         } else if (!isWitness) {
             host.install(next);

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class DurableState {
 
+    /** How long the commit position waits for other records. On disk, it keeps the entries from being overwritten if other disks lose them. */
+    private static final long COMMIT_DELAY_NANOS = 100_000_000L;
+
     /** The state that is stable once a sync completes. */
     private static final class PendingSync {
         final long token;
@@ -36,6 +39,7 @@ final class DurableState {
     private long termStored = -1;
     private @Nullable MemberId voteStored;
     private long commitStored;
+    private long commitDueNanos = Long.MAX_VALUE;
     private long termChanges;
     private long stableTermChanges = -1;
     private long last;
@@ -109,7 +113,7 @@ final class DurableState {
 
     /** Stores everything that is needed to continue from what is delivered now. */
     void checkpoint(TermState term, RaftLog log, CommitDelivery delivery) {
-        LogBase base = log.base();
+        LogBase base = log.baseAfter(log.held());
         LogRecords.head(
                 record.clear(),
                 term,
@@ -118,14 +122,14 @@ final class DurableState {
         put();
         boolean first = !begun;
         begun = true;
-        for (long position = log.base().position() + 1; position <= log.last(); position++) {
+        for (long position = base.position() + 1; position <= log.last(); position++) {
             appended(position, log.at(position));
         }
         last = log.last();
         if (first) {
             stable = -1;
+            remember(term);
         }
-        remember(term);
     }
 
     /** Continues with recovered state. All of it must be stable again before anything relies on it. */
@@ -137,12 +141,8 @@ final class DurableState {
         remember(term);
     }
 
-    /**
-     * A burst is over: starts to write all changes to disk.
-     *
-     * @param committed stored only together with other changes, since nothing depends on it
-     */
-    void sync(TermState term, long committed) {
+    /** A burst is over: starts to write all changes to disk. */
+    void sync(TermState term, long committed, long nowNanos) {
         if (!begun) {
             return;
         }
@@ -151,7 +151,10 @@ final class DurableState {
             put();
             remember(term);
         }
-        if (dirty && committed > commitStored) {
+        if (committed > commitStored && !dirty && nowNanos < commitDueNanos) {
+            commitDueNanos = Math.min(commitDueNanos, nowNanos + COMMIT_DELAY_NANOS);
+        } else if (committed > commitStored) {
+            commitDueNanos = Long.MAX_VALUE;
             commitStored = committed;
             record.clear().putByte(LogRecords.COMMIT).putLong(committed);
             put();
@@ -160,6 +163,15 @@ final class DurableState {
             dirty = false;
             due.add(new PendingSync(host.sync(), termChanges, last, bytes));
         }
+    }
+
+    /** Like {@link #sync}, but the commit position does not wait. */
+    void flush(TermState term, long committed) {
+        sync(term, committed, Long.MAX_VALUE);
+    }
+
+    long nextDeadlineNanos() {
+        return commitDueNanos;
     }
 
     void stored(long token) {

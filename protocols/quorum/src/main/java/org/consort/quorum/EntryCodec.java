@@ -31,9 +31,6 @@ final class EntryCodec {
         } else if (content instanceof EntryContent.ViewEntry viewEntry) {
             frame.putByte(MessageKind.ENTRY_VIEW).putLong(entry.term());
             writeView(frame, viewEntry.view());
-        } else if (content instanceof EntryContent.EpochEnd end) {
-            frame.putByte(MessageKind.ENTRY_LAST).putLong(entry.term());
-            writeView(frame, end.view());
         } else if (content instanceof EntryContent.ConfigurationEntry configurationEntry) {
             frame.putByte(MessageKind.ENTRY_CONFIG).putLong(entry.term());
             configurationEntry.config().write(frame);
@@ -51,7 +48,6 @@ final class EntryCodec {
             case MessageKind.ENTRY_NO_OP -> EntryContent.NoOp.AT_ALL;
             case MessageKind.ENTRY_BLOCK -> readBlock(in, in.getOrdinal());
             case MessageKind.ENTRY_VIEW -> new EntryContent.ViewEntry(readView(in, like));
-            case MessageKind.ENTRY_LAST -> new EntryContent.EpochEnd(readView(in, like));
             case MessageKind.ENTRY_CONFIG -> new EntryContent.ConfigurationEntry(VoterConfiguration.read(in));
             default -> throw new org.consort.spi.MalformedException("unknown entry kind: " + kind);
         };

@@ -17,9 +17,6 @@ sealed interface EntryContent {
     /** A view: the members of the group. */
     record ViewEntry(View view) implements EntryContent {}
 
-    /** The last entry of a recovered epoch: the view with which the next epoch begins. */
-    record EpochEnd(View view) implements EntryContent {}
-
     /** A configuration of voters. It takes effect as soon as it is in the log (§4.1). */
     record ConfigurationEntry(VoterConfiguration config) implements EntryContent {}
 }

@@ -68,8 +68,7 @@ final class Follower {
     }
 
     /**
-     * Handles entries from the leader of the current term. If its log differs from one that is committed here, a disk has lost entries. This member
-     * then does not answer, and its host quarantines the log.
+     * Handles entries from the leader of the current term. If its log differs from one that is committed here, a disk has lost entries. This member then neither follows nor elects that log.
      */
     void appendEntries(MemberId leader, AppendEntries frame) {
         leaderIsStuck = frame.stuck();
@@ -79,6 +78,8 @@ final class Follower {
             append(leader, frame);
         } else if (frame.prevPosition() > delivery.committed()) {
             context.sender().refused(leader, held());
+        } else {
+            context.term().leaderHasDiverged();
         }
     }
 
@@ -91,7 +92,7 @@ final class Follower {
     void begin(LogBase base, SequenceNumbers numbers) {
         if (log.base().isUnknown()) {
             log.begin(base, numbers);
-            delivery.begin();
+            delivery.begin(base);
             matched = base.position();
             answerDue = true;
         }
@@ -125,7 +126,7 @@ final class Follower {
 
     /** Discards entries that all members hold. */
     void compact() {
-        log.compact(Math.min(held, delivery.delivered()));
+        log.compact(Math.min(held, delivery.delivered()), context.logLimitBytes());
     }
 
     /**
@@ -138,7 +139,7 @@ final class Follower {
                 && log.viewAt() <= delivery.committed()
                 && log.termAt(matched) == term
                 && ordinal >= 0
-                && context.quorum().ofTwo(log.config(), ordinal, context.ordinal());
+                && context.quorum().ofTwo(log.config(), ordinal, context.seat());
     }
 
     private void append(MemberId leader, AppendEntries frame) {
@@ -150,14 +151,13 @@ final class Follower {
                 if (log.reaches(position, frame.terms()[i])) {
                     continue;
                 }
-
+                context.term().leaderHasDiverged();
                 return;
             }
             if (position <= log.last()) {
                 if (log.termAt(position) == frame.terms()[i]) {
                     continue;
                 }
-                reportOverwritten(position);
                 log.truncate(position);
                 inStep = false;
             }
@@ -173,15 +173,5 @@ final class Follower {
         if (!inStep) {
             pending.retransmit();
         }
-    }
-
-    private void reportOverwritten(long from) {
-        for (long position = from; context.resumed() && position <= log.last(); position++) {
-            if (log.at(position).content() instanceof EntryContent.BlockEntry) {
-                context.host().overwrites(position <= delivery.recoveredCommit());
-                break;
-            }
-        }
-        delivery.recoveredCommit(Math.min(delivery.recoveredCommit(), from - 1));
     }
 }

@@ -71,6 +71,11 @@ final class FrameHandler {
         machine.timer.arrived(from, frame.sentNanos(), bytes, nowNanos);
         if (of < term.number()) {
             context.sender().refused(from, machine.follower.held());
+        } else if (term.hasDiverged(of)) {
+            if (!machine.delivery.isMember()) {
+                // The logs may differ only in empty entries. The host takes no snapshot that lacks anything else.
+                context.host().needsSnapshot(from);
+            }
         } else if (follow(from, of, frame.unansweredNanos(), nowNanos)) {
             machine.follower.appendEntries(from, frame);
             if (frame.quiescent()) {
@@ -178,7 +183,7 @@ final class FrameHandler {
         in.atEnd();
         if (context.durable().isDurable()) {
             if (of >= term.number() && !machine.log.reaches(position, positionTerm)) {
-                context.host().excluded("the leader no longer has the entries that this member lacks");
+                context.host().needsSnapshot(from);
             }
         } else if (of >= term.number()
                 && follow(from, of, 0, nowNanos)
@@ -206,7 +211,8 @@ final class FrameHandler {
     private void admit(MemberId from, ByteReader in, long nowNanos) {
         Member joiner = MemberCodec.read(in);
         in.atEnd();
-        if (term.isLeading() && machine.log.view().contains(from)) {
+        if (term.isLeading()
+                && (machine.log.view().contains(from) || joiner.id().equals(from))) {
             machine.status.joins(joiner, nowNanos);
         }
     }

@@ -26,8 +26,7 @@ final class Leader implements VotePredicate {
     private final long term;
     private final long first;
     private final LeaderHeartbeats heartbeats;
-    private long viewAt = Long.MIN_VALUE;
-    private long configAt = Long.MIN_VALUE;
+    private long seenChanges = -1;
     private long threshold;
     private long round;
     private long seenEvents;
@@ -100,7 +99,7 @@ final class Leader implements VotePredicate {
     /** Appends blocks of another member in its order, as long as each is the next one. */
     void submitted(MemberId from, List<EntryContent.BlockEntry> blocks) {
         int origin = log.ordinalOf(from);
-        Progress other = targets.find(origin);
+        Progress other = targets.find(from);
         if (other != null) {
             heartbeats.submitted(other);
         }
@@ -146,16 +145,17 @@ final class Leader implements VotePredicate {
 
     /**
      * A member lacks entries from before this leader joined. An older member may have them, and takes over the
-     * leadership. If none has, the other one joins again. With a log in memory, it first becomes a witness,
-     * because its removal may need its own vote. In a recovered epoch, its host fetches a snapshot.
+     * leadership. If none has, the other one joins again.
+     * It first becomes a witness, because its removal may need its own vote. A node with a log on disk fetches a snapshot instead.
      */
     private void handleLogGap(MemberId to, String what) {
-        if (context.resumed()) {
+        if (context.durable().isDurable()) {
+            context.sender().skip(to, log.base(), log.numbersAt(log.base().position()));
             return;
         }
         Progress successor = null;
         for (Progress other : targets) {
-            boolean older = other.ordinal() < (successor == null ? context.ordinal() : successor.ordinal());
+            boolean older = other.seat() < (successor == null ? context.seat() : successor.seat());
             if (older && isEligibleSuccessor(other) && !other.refuses() && other.matched() >= delivery.committed()) {
                 successor = other;
             }
@@ -163,17 +163,14 @@ final class Leader implements VotePredicate {
         if (successor != null) {
             context.sender().plain(successor.id(), MessageKind.TIMEOUT_NOW);
             context.term().stepDown();
-        } else {
-            context.sender().skip(to, log.base(), log.numbersAt(log.base().position()));
-        }
-        if (successor == null && !context.durable().isDurable()) {
-            context.status().leaves(to);
-        } else {
             context.host()
                     .complain(
                             to,
                             "it " + what + ", but the leader has the log only from "
                                     + log.base().position());
+        } else {
+            context.sender().skip(to, log.base(), log.numbersAt(log.base().position()));
+            context.status().leaves(to);
         }
     }
 
@@ -211,7 +208,7 @@ final class Leader implements VotePredicate {
      */
     boolean commit() {
         long best = delivery.committed();
-        best = better(log.last(), best);
+        best = better(Math.min(log.last(), context.durable().stable()), best);
         for (Progress other : targets) {
             best = better(other.matched(), best);
         }
@@ -233,9 +230,8 @@ final class Leader implements VotePredicate {
      */
     boolean hasLaggingVoter() {
         for (Voter voter : log.config().all()) {
-            boolean counts =
-                    voter.ordinal() != context.ordinal() && !context.status().isGone(voter.id());
-            if (counts && matched(voter.ordinal()) < log.viewAt()) {
+            boolean counts = voter.seat() != context.seat() && !context.status().isGone(voter.id());
+            if (counts && matched(voter.seat()) < log.viewAt()) {
                 return true;
             }
         }
@@ -251,25 +247,34 @@ final class Leader implements VotePredicate {
         for (Progress other : targets) {
             if (hasNoSuspects
                     && other.knownCommitted() >= log.viewAt()
-                    && context.quorum().ofTwo(log.config(), context.ordinal(), other.ordinal())) {
+                    && context.quorum().ofTwo(log.config(), context.seat(), other.seat())) {
                 other.knows(committed);
             }
         }
     }
 
     @Override
-    public boolean has(int ordinal) {
-        if (ordinal == context.ordinal()) {
+    public boolean has(int seat) {
+        if (seat == context.seat()) {
             return threshold <= context.durable().stable();
         }
-        Progress other = targets.find(ordinal);
-        return other != null && other.matched() >= threshold;
+        Progress other = targets.find(seat);
+        // A refusal names a position without its term. If a disk has lost entries, that may be another entry.
+        return other != null
+                && other.matched() >= threshold
+                && !(other.refuses() && context.durable().isDurable());
     }
 
     /** The last position at which a member's log matches; -1 if that is not known. */
-    long matched(int ordinal) {
-        Progress other = targets.find(ordinal);
+    long matched(int seat) {
+        Progress other = targets.find(seat);
         return other == null ? -1 : other.matched();
+    }
+
+    /** Whether a process has acknowledged an entry of this term. */
+    boolean isFollowedBy(MemberId process) {
+        Progress other = targets.find(process);
+        return other != null && other.matched() >= first && !other.refuses();
     }
 
     /** The last position that may have been delivered anywhere: a member can know that it is committed before this one does. */
@@ -288,9 +293,9 @@ final class Leader implements VotePredicate {
 
     /** True if a quorum has answered since this round started. */
     boolean isConfirmed(long since) {
-        return isQuorum(ordinal -> {
-            Progress other = targets.find(ordinal);
-            return ordinal == context.ordinal() || other != null && other.round() >= since;
+        return isQuorum(seat -> {
+            Progress other = targets.find(seat);
+            return seat == context.seat() || other != null && other.round() >= since;
         });
     }
 
@@ -344,9 +349,7 @@ final class Leader implements VotePredicate {
                 return false;
             }
         }
-        return delivery.kept() == log.last()
-                && !context.resumed()
-                && !context.status().isLeaving(context.self());
+        return delivery.kept() == log.last() && !context.status().isLeaving(context.self());
     }
 
     long nextDeadlineNanos() {
@@ -361,11 +364,13 @@ final class Leader implements VotePredicate {
                 round,
                 stuck,
                 idleBeats >= IDLE_BEATS && seenEvents == events(),
-                context.resumed(),
                 nowNanos,
                 heartbeats.unansweredNanos(nowNanos));
         for (Progress other : targets) {
             // A member that is no longer in the view may need entries that are not kept any more.
+            if (other.next() <= log.base().position() && context.binding().isReplica(other.id())) {
+                other.refused(log.base().position());
+            }
             boolean kept = other.next() > log.base().position();
             while (kept && other.shouldSend(log.last(), marks.committed()) && send(other, marks)) {
                 // as many frames as the windows allow
@@ -380,7 +385,7 @@ final class Leader implements VotePredicate {
     long heldByAll() {
         long held = delivery.kept();
         for (Progress other : targets) {
-            if (context.resumed() || log.view().contains(other.id())) {
+            if (log.view().contains(other.id())) {
                 held = Math.min(held, other.matched());
             }
         }
@@ -388,7 +393,7 @@ final class Leader implements VotePredicate {
     }
 
     void compact() {
-        log.compact(Math.max(heldByAll(), log.base().position()));
+        log.compact(Math.max(heldByAll(), log.base().position()), context.logLimitBytes());
     }
 
     /** The follower with the most entries, among the voters that are alive and want to stay. */
@@ -403,7 +408,7 @@ final class Leader implements VotePredicate {
     }
 
     private boolean isEligibleSuccessor(Progress other) {
-        return log.config().has(other.ordinal())
+        return log.config().has(other.seat())
                 && !context.status().isGone(other.id())
                 && !context.status().isLeaving(other.id());
     }
@@ -434,16 +439,21 @@ final class Leader implements VotePredicate {
                 || log.isAdmitting() && context.quorum().of(log.nextConfig(), votes);
     }
 
-    /** Replicates to all members of the view and of the configuration. */
+    /** Replicates to all members of the view and of the configuration, and to the processes that have restarted. */
     private void refresh() {
-        if (log.viewAt() == viewAt && log.configAt() == configAt) {
+        if (seenChanges == log.changes()) {
             return;
         }
-        viewAt = log.viewAt();
-        configAt = log.configAt();
+        seenChanges = log.changes();
+        VoterBinding binding = context.binding();
+        for (Member replica : binding.replicas()) {
+            keep(binding.of(replica), false);
+        }
         boolean isNew = log.find(log.view().number()) >= 0;
-        for (Member member : context.resumed() ? List.<Member>of() : log.view().members()) {
-            keep(new Voter(member.ordinal(), member.id()), isNew);
+        for (Member member : log.view().members()) {
+            if (!binding.isReplaced(member)) {
+                keep(binding.of(member), isNew);
+            }
         }
         for (Voter voter : log.config().all()) {
             keep(voter, false);
@@ -455,8 +465,9 @@ final class Leader implements VotePredicate {
         for (Iterator<Progress> each = targets.iterator(); each.hasNext(); ) {
             Progress other = each.next();
             boolean in = log.view().contains(other.id())
-                    || log.config().has(other.ordinal())
-                    || delivery.view().contains(other.id());
+                    || log.config().has(other.seat())
+                    || delivery.view().contains(other.id())
+                    || context.binding().isReplica(other.id());
             if (in) {
                 other.stays();
             } else if (context.status().isGone(other.id())
@@ -467,10 +478,10 @@ final class Leader implements VotePredicate {
     }
 
     private void keep(Voter member, boolean isNew) {
-        if (member.ordinal() != context.ordinal() && targets.find(member.ordinal()) == null) {
-            // A fixed voter that returns has its vote before its log has begun.
+        if (member.seat() != context.seat() && targets.find(member.id()) == null) {
+            // A fixed voter that joins without a log has its vote before its log has begun.
             boolean notStarted = isNew
-                    && (!log.config().has(member.ordinal())
+                    && (!log.config().has(member.seat())
                             || context.durable().isDurable() && !delivery.view().contains(member.id()));
             Progress other = new Progress(member, context.settings().windowBytes(), log.last() + 1, notStarted);
             heartbeats.watch(other);
@@ -481,7 +492,7 @@ final class Leader implements VotePredicate {
     /** True if a voter that is not suspected has missed its response timeout. */
     boolean hasSilentVoter() {
         for (Progress other : targets) {
-            if (log.config().has(other.ordinal())
+            if (log.config().has(other.seat())
                     && !context.status().isGone(other.id())
                     && heartbeats.isSilent(other, 0)) {
                 return true;

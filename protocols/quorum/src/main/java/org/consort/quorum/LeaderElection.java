@@ -22,10 +22,15 @@ final class LeaderElection implements VotePredicate {
     private final CommitDelivery delivery;
     private final ElectionTimer timer;
     private final BitSet votes = new BitSet();
+    /** The votes of the term in which this member was last a candidate, see {@link #onStoredVote}. */
+    private final BitSet ballots = new BitSet();
+
     private final BitSet requested = new BitSet();
     private final List<PendingResponse> pendingResponses = new ArrayList<>();
     private @Nullable MemberId lost;
     private long lostTerm = -1;
+    private long ballotTerm = -1;
+    private boolean wasStoring;
     private long dueNanos;
     private long attempt;
     /** Counted since the last contact with a leader. */
@@ -97,6 +102,11 @@ final class LeaderElection implements VotePredicate {
             // A member that could not store its own vote does not become a candidate.
             dueNanos = Math.max(dueNanos, nowNanos + RETRY_NANOS);
         }
+        // The time that this member needs to store its term and vote does not count.
+        if (wasStoring || isStoringTerm()) {
+            dueNanos = Math.max(dueNanos, nowNanos + RETRY_NANOS * (1 + seniority()));
+        }
+        wasStoring = isStoringTerm();
         if (nowNanos < dueNanos) {
             return;
         }
@@ -105,10 +115,14 @@ final class LeaderElection implements VotePredicate {
         } else {
             dueNanos = nowNanos + HELLO_NANOS;
             term.stepDown();
-            if (!context.resumed()) {
+            if (delivery.isMember()) {
                 sendHello();
             }
         }
+    }
+
+    private boolean isStoringTerm() {
+        return context.durable().isBegun() && !context.durable().isTermStable();
     }
 
     /** Becomes a candidate: after a pre-vote, or without one if the leader asks for that (§3.10). */
@@ -118,6 +132,9 @@ final class LeaderElection implements VotePredicate {
                 && context.durable().failureReason().isEmpty()) {
             resetTimeout(nowNanos);
             term.becomeCandidate(context.self());
+            ballotTerm = term.number();
+            ballots.clear();
+            ballots.set(context.seat());
             requestVotes();
             count(nowNanos);
         }
@@ -127,7 +144,7 @@ final class LeaderElection implements VotePredicate {
     void linkUp(MemberId peer) {
         for (Voter voter : log.nextConfig().all()) {
             if (voter.id().equals(peer)) {
-                requested.clear(voter.ordinal());
+                requested.clear(voter.seat());
             }
         }
     }
@@ -140,8 +157,8 @@ final class LeaderElection implements VotePredicate {
         pendingResponses.clear();
         boolean asks = term.role() == TermState.Role.PRE_CANDIDATE || term.role() == TermState.Role.CANDIDATE;
         for (Voter voter : asks ? log.nextConfig().all() : List.<Voter>of()) {
-            if (!requested.get(voter.ordinal()) && !votes.get(voter.ordinal()) && requestVote(voter)) {
-                requested.set(voter.ordinal());
+            if (!requested.get(voter.seat()) && !votes.get(voter.seat()) && requestVote(voter)) {
+                requested.set(voter.seat());
             }
         }
     }
@@ -156,12 +173,14 @@ final class LeaderElection implements VotePredicate {
             shortenTimeout(nowNanos);
         }
         boolean could = request.term() == term.number()
+                && !term.hasDiverged(request.lastTerm())
                 && (log.base().isUnknown()
                         ? !context.durable().isDurable()
                         : request.isUpToDate(log.last(), log.lastTerm()));
         boolean grants;
         if (request.isPreVote()) {
-            grants = could && !hasLiveLeader(from, request.leaderIsDead(), nowNanos);
+            // While a vote is being stored, its election has not failed yet.
+            grants = could && !isStoringTerm() && !hasLiveLeader(from, request.leaderIsDead(), nowNanos);
             breakTie(from, request, grants, nowNanos);
         } else {
             grants = could && !term.isLeading() && term.voteFor(from);
@@ -196,7 +215,9 @@ final class LeaderElection implements VotePredicate {
     }
 
     private boolean isOlder(MemberId other) {
-        return context.resumed() ? other.compareTo(context.self()) < 0 : log.ordinalOf(other) < context.ordinal();
+        return context.durable().isDurable()
+                ? other.compareTo(context.self()) < 0
+                : log.ordinalOf(other) < context.seat();
     }
 
     /** Handles an answer, with the term of the member that gives it. */
@@ -204,21 +225,44 @@ final class LeaderElection implements VotePredicate {
         if (term.advanceTo(answer.term())) {
             shortenTimeout(nowNanos);
         }
+        if (context.durable().isDurable() && !answer.isPreVote()) {
+            onStoredVote(from, answer);
+            return;
+        }
         TermState.Role role = answer.isPreVote() ? TermState.Role.PRE_CANDIDATE : TermState.Role.CANDIDATE;
         if (!answer.granted() || answer.requestTerm() != term.number() || term.role() != role) {
             return;
         }
-        for (Voter voter : log.nextConfig().all()) {
-            if (voter.id().equals(from)) {
-                votes.set(voter.ordinal());
-            }
-        }
+        add(from, votes);
         count(nowNanos);
     }
 
+    /** A vote is sent when it is on disk. It counts however late that is, even if the candidate has begun another pre-vote. */
+    private void onStoredVote(MemberId from, VoteResponse answer) {
+        if (answer.granted() && answer.requestTerm() == ballotTerm && ballotTerm == term.number()) {
+            add(from, ballots);
+            if (context.quorum().of(log.config(), ballots::get)) {
+                becomeLeader();
+            }
+        }
+    }
+
+    private void add(MemberId from, BitSet to) {
+        for (Voter voter : log.nextConfig().all()) {
+            if (voter.id().equals(from)) {
+                to.set(voter.seat());
+            }
+        }
+    }
+
+    private void becomeLeader() {
+        ballotTerm = -1;
+        term.becomeLeader(context.self());
+    }
+
     @Override
-    public boolean has(int ordinal) {
-        return votes.get(ordinal);
+    public boolean has(int seat) {
+        return votes.get(seat);
     }
 
     /**
@@ -253,9 +297,9 @@ final class LeaderElection implements VotePredicate {
         if (log.base().isUnknown()) {
             return false;
         }
-        return log.config().has(context.ordinal())
+        return log.config().has(context.seat())
                 || log.configAt() > delivery.committed()
-                        && log.bound(log.baseAt(log.configAt()).config()).has(context.ordinal());
+                        && log.bound(log.baseAt(log.configAt()).config()).has(context.seat());
     }
 
     /** If the leader is suspected or dead, the oldest remaining voter does not wait. */
@@ -316,14 +360,14 @@ final class LeaderElection implements VotePredicate {
         if (term.role() == TermState.Role.PRE_CANDIDATE && isElected) {
             campaign(nowNanos);
         } else if (term.role() == TermState.Role.CANDIDATE && isElected) {
-            term.becomeLeader(context.self());
+            becomeLeader();
         }
     }
 
     private void requestVotes() {
         requested.clear();
         votes.clear();
-        votes.set(context.ordinal());
+        votes.set(context.seat());
     }
 
     private boolean requestVote(Voter voter) {
@@ -363,7 +407,7 @@ final class LeaderElection implements VotePredicate {
     private int seniority(@Nullable MemberId silent) {
         int older = 0;
         for (Voter voter : log.config().all()) {
-            older += voter.ordinal() < context.ordinal()
+            older += voter.seat() < context.seat()
                             && !status.isGone(voter.id())
                             && !voter.id().equals(silent)
                     ? 1
@@ -374,7 +418,7 @@ final class LeaderElection implements VotePredicate {
 
     /** Replaces a random timeout: it differs by member, term and attempt, but is the same in every run. */
     private long jitter(long rangeNanos) {
-        long z = context.ordinal() * 0x9E3779B97F4A7C15L + term.number() * 0xBF58476D1CE4E5B9L + attempt;
+        long z = context.seat() * 0x9E3779B97F4A7C15L + term.number() * 0xBF58476D1CE4E5B9L + attempt;
         z = (z ^ z >>> 30) * 0xBF58476D1CE4E5B9L;
         z = (z ^ z >>> 27) * 0x94D049BB133111EBL;
         return Long.remainderUnsigned(z ^ z >>> 31, rangeNanos);

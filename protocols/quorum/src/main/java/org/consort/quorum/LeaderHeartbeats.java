@@ -56,9 +56,9 @@ final class LeaderHeartbeats implements VotePredicate {
     }
 
     @Override
-    public boolean has(int ordinal) {
-        Progress other = targets.find(ordinal);
-        return ordinal == context.ordinal() || other != null && other.lastContactBeat() >= oldestUnanswered;
+    public boolean has(int seat) {
+        Progress other = targets.find(seat);
+        return seat == context.seat() || other != null && other.lastContactBeat() >= oldestUnanswered;
     }
 
     /** True if a quorum was heard since the latest heartbeat. */

@@ -17,9 +17,7 @@ record LogEntry(long term, long index, EntryContent content) {
                     ? index + blockEntry.block().entries()
                     : index;
         }
-        return content instanceof EntryContent.ViewEntry || content instanceof EntryContent.EpochEnd
-                ? index + 1
-                : index;
+        return content instanceof EntryContent.ViewEntry ? index + 1 : index;
     }
 
     int bytes() {

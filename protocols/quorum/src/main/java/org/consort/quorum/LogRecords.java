@@ -1,5 +1,8 @@
 package org.consort.quorum;
 
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.consort.View;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
@@ -19,6 +22,12 @@ final class LogRecords {
 
     /** The log is committed up to a position. It may be committed further. */
     static final int COMMIT = 5;
+
+    /** A snapshot replaces a log that was delivered up to a position. */
+    static final int REPLACED = 6;
+
+    /** An entry of that log, with its position and the term before it. It stays if it follows the snapshot (§5.1). */
+    static final int KEPT = 7;
 
     /** An ordinal that no member has: with it, blocks are written completely, whatever their origin. */
     static final int NOBODY = -1;
@@ -81,5 +90,33 @@ final class LogRecords {
     static void readTerm(ByteReader in, TermState into) {
         long number = in.getCounter();
         into.restore(number, in.getFlag() ? java.util.Optional.of(in.getId()) : java.util.Optional.empty());
+    }
+
+    /** See {@link org.consort.spi.protocol.Protocol#snapshotRecord}. */
+    static byte[] ofSnapshot(RaftLog log, long delivered) {
+        LogBase base = log.baseAfter(delivered);
+        Frame record = new Frame();
+        head(record, new TermState(true), new Head(base, log.numbersAt(delivered), delivered, base.nextIndex()));
+        return bytes(record);
+    }
+
+    /** See {@link org.consort.spi.protocol.Protocol#recordsToKeep}. */
+    static List<byte[]> toKeep(TermState term, RaftLog log, long delivered) {
+        Frame record = new Frame();
+        term(record, term);
+        List<byte[]> records = new ArrayList<>(List.of(bytes(record)));
+        records.add(bytes(record.clear().putByte(REPLACED).putLong(delivered)));
+        for (long position = delivered + 1; position <= log.last(); position++) {
+            record.clear().putByte(KEPT).putLong(position).putLong(log.termAt(position - 1));
+            EntryCodec.write(record, log.at(position), NOBODY);
+            records.add(bytes(record));
+        }
+        return records;
+    }
+
+    private static byte[] bytes(Frame record) {
+        byte[] bytes = new byte[record.length()];
+        record.writeTo(ByteBuffer.wrap(bytes));
+        return bytes;
     }
 }

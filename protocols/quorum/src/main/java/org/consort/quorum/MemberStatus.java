@@ -38,6 +38,11 @@ final class MemberStatus {
         return changes;
     }
 
+    /** Other processes have come into contact, or lost it. */
+    void replicasChanged() {
+        changes++;
+    }
+
     void suspect(MemberId id, boolean suspects) {
         changes++;
         if (suspects) {

@@ -76,7 +76,7 @@ final class MembershipChange {
         }
         probeUntilNanos = nowNanos + PROBE_NANOS;
         VoterConfiguration joint = log.bound(VoterConfiguration.ofDisks(wanted, expected, Stage.FIXED));
-        if (context.quorum().of(joint, voter -> voter == context.ordinal() || leader.matched(voter) >= probeAt)
+        if (context.quorum().of(joint, voter -> voter == context.seat() || leader.matched(voter) >= probeAt)
                 && beginFixedTransition(wanted, Stage.FIXED)) {
             probeUntilNanos = Long.MIN_VALUE;
         }
@@ -102,7 +102,7 @@ final class MembershipChange {
     }
 
     private boolean isAvailable(VoterConfiguration config) {
-        return context.quorum().of(config, new AvailableVoters(config));
+        return context.quorum().of(config, new AvailableVoters(config, delivery));
     }
 
     /** Takes the next step with fixed voters. Returns true if a later step may be due although no member's status has changed. */
@@ -114,7 +114,7 @@ final class MembershipChange {
             leader.append(new EntryContent.ConfigurationEntry(VoterConfiguration.ofDisks(voters, List.of(), stage)));
             return true;
         }
-        if (!log.config().has(context.ordinal())) {
+        if (!log.config().has(context.seat())) {
             // This leader has committed its own removal from the voters (§4.2.2).
             leader.bestSuccessor()
                     .ifPresent(successor -> context.sender().plain(successor.id(), MessageKind.TIMEOUT_NOW));
@@ -132,15 +132,15 @@ final class MembershipChange {
                 }
             }
         }
-        if (isAvailable(log.config())) {
+        if (isAvailable(log.config()) && (delivery.isMember() || admitsFollowers(nowNanos))) {
             changeView(nowNanos);
         }
         return waits;
     }
 
     /**
-     * True if the log is on disk, and a committed entry may have ended the epoch. The members at that entry vote in the next epoch. One that
-     * crashes before it has begun that epoch needs the rest of this log when it returns, and gets it only if it is still a member here.
+     * True if the log is on disk, and a committed entry may have ended the epoch. The members at that entry are in the next epoch, and need the
+     * rest of this log to begin it.
      */
     private boolean mayHaveEnded() {
         return context.durable().isDurable()
@@ -186,7 +186,7 @@ final class MembershipChange {
 
     /** Transfers the leadership if this member wants to leave (§3.10). */
     void transferLeadership(boolean leaves, long nowNanos) {
-        if (!leaves || nowNanos < restUntilNanos || !context.log().config().has(context.ordinal())) {
+        if (!leaves || nowNanos < restUntilNanos || !context.log().config().has(context.seat())) {
             return;
         }
         Optional<Progress> successor = leader.bestSuccessor();
@@ -253,6 +253,19 @@ final class MembershipChange {
         return true;
     }
 
+    /** A leader that has restarted enters the view together with its followers, so that a group that was down continues with a quorum of new members. */
+    private boolean admitsFollowers(long nowNanos) {
+        if (status.joiners(List.of(), nowNanos).stream().noneMatch(this::isSelf)) {
+            return false;
+        }
+        for (Member replica : context.binding().replicas()) {
+            if (leader.isFollowedBy(replica.id())) {
+                status.joins(replica, nowNanos);
+            }
+        }
+        return true;
+    }
+
     private void changeView(long nowNanos) {
         View view = log.view();
         List<Member> members = new ArrayList<>();
@@ -271,7 +284,7 @@ final class MembershipChange {
                 members.add(new Member(nextOrdinal++, joiner.id(), joiner.addresses(), joiner.properties()));
             }
         }
-        if (members.size() != stay || stay != view.size()) {
+        if (!members.isEmpty() && (members.size() != stay || stay != view.size())) {
             View next = new View(
                     view.line(),
                     view.number() + 1,
@@ -303,39 +316,22 @@ final class MembershipChange {
 
     /** True if a member must be removed. The leader never is: it transfers the leadership first. */
     private boolean mustBeRemoved(Member member) {
-        return isGone(member) || member.ordinal() != context.ordinal() && status.isLeaving(member.id());
+        return isGone(member) || !isSelf(member) && status.isLeaving(member.id());
     }
 
     private boolean isGone(Member member) {
-        return member.ordinal() != context.ordinal() && status.isGone(member.id());
+        return !isSelf(member)
+                && (delivery.isGone(member.id()) || context.binding().isReplaced(member));
+    }
+
+    private boolean isSelf(Member member) {
+        return member.id().equals(context.self());
     }
 
     /**
      * True if a member's log has begun. It may lack the newest entries: under a constant load, it always does.
      */
     private boolean hasBegun(Member member) {
-        return member.ordinal() == context.ordinal() || leader.matched(member.ordinal()) >= log.viewAt();
-    }
-
-    /**
-     * The voters that are neither suspected nor dead. This is no lambda: linking one for the first time here would
-     * delay a group that waits for its new leader.
-     */
-    private final class AvailableVoters implements VotePredicate {
-        private final VoterConfiguration joint;
-
-        AvailableVoters(VoterConfiguration joint) {
-            this.joint = joint;
-        }
-
-        @Override
-        public boolean has(int ordinal) {
-            for (Voter voter : joint.all()) {
-                if (voter.ordinal() == ordinal) {
-                    return !status.isGone(voter.id());
-                }
-            }
-            return false;
-        }
+        return isSelf(member) || leader.matched(context.binding().of(member).seat()) >= log.viewAt();
     }
 }

@@ -34,7 +34,7 @@ final class MessageKind {
     /** From the leader: this was committed, and I am still the leader. */
     static final int READABLE = 15;
 
-    /** From the leader: nobody has the entries that you lack, so continue after them as a witness. */
+    /** From the leader: nobody has the entries that you lack, so continue after them: as a witness, or with a snapshot if the log is on disk. */
     static final int SKIP = 16;
 
     /** To all, or to the leader: a member needs the leader of this quiescent group. */
@@ -45,7 +45,6 @@ final class MessageKind {
     static final int ENTRY_OWN = 2;
     static final int ENTRY_VIEW = 3;
     static final int ENTRY_CONFIG = 4;
-    static final int ENTRY_LAST = 5;
 
     /** Bytes of a block without its payload. */
     static final int BLOCK_HEADER_BYTES = 30;
@@ -54,7 +53,7 @@ final class MessageKind {
     static final int MIN_ENTRY_BYTES = 9;
 
     /** A term beyond this is invalid: there were never so many elections. */
-    static final long TERM_LIMIT = 1L << 48;
+    static final long TERM_LIMIT = 1L << 62;
 
     private MessageKind() {}
 }

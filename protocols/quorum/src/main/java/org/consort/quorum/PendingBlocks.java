@@ -15,10 +15,10 @@ import org.consort.spi.protocol.Block;
  */
 final class PendingBlocks {
 
-    private final int ordinal;
     private final RaftLog log;
     private final MessageSender sender;
     private final Deque<Block> blocks = new ArrayDeque<>();
+    private int ordinal;
     private long first = 1;
     private long sent;
     private long lastDelivered;
@@ -28,6 +28,15 @@ final class PendingBlocks {
         this.ordinal = ordinal;
         this.log = log;
         this.sender = sender;
+    }
+
+    /** The ordinal of this member; -1 until a process that has restarted is in a view. */
+    int ordinal() {
+        return ordinal;
+    }
+
+    void admitted(int as) {
+        ordinal = as;
     }
 
     /** How many bytes are not committed yet. */

@@ -8,7 +8,7 @@ final class Progress {
     private static final int REFUSALS_LIMIT = 2;
 
     private final MemberId id;
-    private final int ordinal;
+    private final int seat;
     private final int windowBytes;
     private long matched = -1;
     private long next;
@@ -26,7 +26,7 @@ final class Progress {
     /** @param notStarted true for a member whose log has not begun yet: it is sent no entries until it answers */
     Progress(Voter member, int windowBytes, long next, boolean notStarted) {
         this.id = member.id();
-        this.ordinal = member.ordinal();
+        this.seat = member.seat();
         this.windowBytes = windowBytes;
         this.next = next;
         this.notStarted = notStarted;
@@ -36,8 +36,8 @@ final class Progress {
         return id;
     }
 
-    int ordinal() {
-        return ordinal;
+    int seat() {
+        return seat;
     }
 
     /** The last position at which its log is known to agree; -1 if none is. */

@@ -48,8 +48,8 @@ final class Quorum {
 
     private record Two(int leader, int other) implements VotePredicate {
         @Override
-        public boolean has(int ordinal) {
-            return ordinal == leader || ordinal == other;
+        public boolean has(int seat) {
+            return seat == leader || seat == other;
         }
     }
 
@@ -76,7 +76,7 @@ final class Quorum {
         int yes = 0;
         int counted = 0;
         for (int i = 0; i < voters.size(); i++) {
-            yes += !voters.get(i).isAbsent() && votes.has(voters.get(i).ordinal()) ? 1 : 0;
+            yes += !voters.get(i).isAbsent() && votes.has(voters.get(i).seat()) ? 1 : 0;
             counted += counts(voters.get(i)) ? 1 : 0;
         }
         boolean majority = yes >= majorityOf(counted);
@@ -101,7 +101,7 @@ final class Quorum {
         for (Voter voter : voters) {
             if (status.isCrashed(voter.id())) {
                 dead += counts(voter) ? 1 : 0;
-            } else if (!votes.has(voter.ordinal())) {
+            } else if (!votes.has(voter.seat())) {
                 return false;
             }
         }
@@ -111,7 +111,7 @@ final class Quorum {
     private boolean hasConfiguredMajority(List<Voter> voters, VotePredicate votes) {
         int named = 0;
         for (Voter voter : voters) {
-            named += votes.has(voter.ordinal()) && isConfigured(voter) ? 1 : 0;
+            named += votes.has(voter.seat()) && isConfigured(voter) ? 1 : 0;
         }
         return named >= majorityOf(configured.size());
     }

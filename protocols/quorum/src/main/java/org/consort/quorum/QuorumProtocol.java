@@ -14,7 +14,6 @@ import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.GatedContext;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
-import org.consort.spi.protocol.RecoveredLog;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.jspecify.annotations.Nullable;
 
@@ -40,13 +39,8 @@ final class QuorumProtocol implements Protocol {
 
     @Override
     public void start(EpochStart epochStart, long nowNanos) {
-        begin(new RaftMachine(new RaftMachine.MachineContext(settings, self, host), epochStart), epochStart, nowNanos);
-    }
-
-    private void begin(RaftMachine made, EpochStart epochStart, long nowNanos) {
-        machine = made;
-        frameHandler = new FrameHandler(made);
-        made.begin(epochStart.pending(), nowNanos);
+        View view = epochStart.view();
+        resume(epochStart, view.members().get(view.rankOf(self)), nowNanos);
     }
 
     @Override
@@ -65,7 +59,7 @@ final class QuorumProtocol implements Protocol {
     @Override
     public void diskFails(String why, long nowNanos) {
         if (!host.isOut()) {
-            machine().diskFails(why);
+            machine().context.durable().fails(why);
             machine().advance(nowNanos);
         }
     }
@@ -76,17 +70,20 @@ final class QuorumProtocol implements Protocol {
     }
 
     @Override
-    public void resume(EpochStart epochStart, long nowNanos) {
-        begin(
-                RaftMachine.resumed(new RaftMachine.MachineContext(settings, self, host), epochStart, recovered),
-                epochStart,
-                nowNanos);
+    public void resume(EpochStart epochStart, Member process, long nowNanos) {
+        RaftMachine made = new RaftMachine(settings, process, host, epochStart, recovered);
         recovered.release();
+        machine = made;
+        frameHandler = new FrameHandler(made);
+        made.begin(epochStart.pending(), nowNanos);
     }
 
     @Override
-    public void returned(Member is) {
-        machine().returned(is);
+    public void replicas(List<Member> present, long nowNanos) {
+        if (!host.isOut()) {
+            machine().replicas(present);
+            machine().advance(nowNanos);
+        }
     }
 
     @Override
@@ -103,7 +100,7 @@ final class QuorumProtocol implements Protocol {
     public void frame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
         FrameHandler handler = frameHandler;
         if (handler != null && !host.isOut()) {
-            handler.frame(machine().known(from), new ByteReader(slab, offset, length), nowNanos);
+            handler.frame(from, new ByteReader(slab, offset, length), nowNanos);
             machine().advance(nowNanos);
         }
     }
@@ -111,7 +108,7 @@ final class QuorumProtocol implements Protocol {
     @Override
     public void linkUp(MemberId peer, long nowNanos) {
         if (!host.isOut()) {
-            machine().linkUp(machine().known(peer));
+            machine().linkUp(peer);
             machine().advance(nowNanos);
         }
     }
@@ -119,7 +116,7 @@ final class QuorumProtocol implements Protocol {
     @Override
     public void linkDown(MemberId peer, long nowNanos) {
         if (!host.isOut()) {
-            machine().linkDown(machine().known(peer));
+            machine().linkDown(peer);
         }
     }
 
@@ -160,18 +157,22 @@ final class QuorumProtocol implements Protocol {
     }
 
     @Override
-    public Optional<RecoveredLog> recoveredLog() {
-        return Optional.of(machine().recovery);
+    public Optional<byte[]> snapshotRecord() {
+        return host.isShut() || machine().log.base().isUnknown()
+                ? Optional.empty()
+                : Optional.of(
+                        LogRecords.ofSnapshot(machine().log, machine().delivery.delivered()));
+    }
+
+    @Override
+    public List<byte[]> recordsToKeep() {
+        return LogRecords.toKeep(
+                machine().term, machine().log, machine().delivery.delivered());
     }
 
     @Override
     public boolean readIndex(long token, long nowNanos) {
         return !host.isShut() && machine().read(token, nowNanos);
-    }
-
-    @Override
-    public void deliverCommitted() {
-        machine().deliverCommitted();
     }
 
     @Override

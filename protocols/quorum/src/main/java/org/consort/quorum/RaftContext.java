@@ -6,13 +6,11 @@ import org.consort.spi.protocol.GatedContext;
 /**
  * The context that the parts of one machine share.
  *
- * @param ordinal the ordinal of this member
- * @param resumed true in a recovered epoch: after a crash, processes act for the members of the view with the same
- *     names, to end the epoch
+ * @param seat see {@link Voter#seat}
  */
 record RaftContext(
         MemberId self,
-        int ordinal,
+        int seat,
         QuorumSettings settings,
         GatedContext host,
         RaftLog log,
@@ -21,7 +19,7 @@ record RaftContext(
         Quorum quorum,
         MessageSender sender,
         DurableState durable,
-        boolean resumed) {
+        VoterBinding binding) {
 
     /** How many bytes are kept for the slowest member. */
     long logLimitBytes() {

@@ -1,6 +1,7 @@
 package org.consort.quorum;
 
-import java.util.Optional;
+import java.util.List;
+import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * <p>All changes to state that must be stable before it is acknowledged are made here and in {@link TermState}.
  */
 final class RaftLog {
+
+    /** The memory that an entry takes besides its block. */
+    private static final int ENTRY_BYTES = 256;
 
     private final DurableState durable;
     private final VoterBinding binding;
@@ -27,11 +31,12 @@ final class RaftLog {
     private long viewAt;
     private long configAt;
     private SequenceNumbers numbers = new SequenceNumbers();
-    private @Nullable View epochEndView;
+    private long changes;
+
+    /** The entries up to here are kept only for nodes outside the view. */
+    private long held = -1;
     /**
-     * True if the base is at the position of its view. A member that begins with that view then begins at the base. In
-     * a recovered epoch, no member does.
-     */
+     * True if the base is at the position of its view. A member that begins with that view then begins at the base. */
     private boolean beginsWithView = true;
 
     RaftLog(LogBase base, DurableState durable, VoterBinding binding) {
@@ -65,9 +70,19 @@ final class RaftLog {
         beginsWithView = false;
     }
 
-    /** The view that ends the epoch, if it is in the log, committed or not. */
-    Optional<View> epochEndView() {
-        return Optional.ofNullable(epochEndView);
+    /** Grows when the view, the configuration or the replicas change. */
+    long changes() {
+        return changes;
+    }
+
+    void replicas(List<Member> present) {
+        binding.replicas(present);
+        bind(false);
+    }
+
+    /** The position up to which all members hold the log. */
+    long held() {
+        return Math.max(held, base.position());
     }
 
     LogBase base() {
@@ -154,6 +169,7 @@ final class RaftLog {
             binding.enter(view, isViewCommitted);
         }
         bound = bound(config);
+        changes++;
     }
 
     long configAt() {
@@ -199,8 +215,6 @@ final class RaftLog {
             config = configurationEntry.config();
             configAt = last();
             bind(false);
-        } else if (content instanceof EntryContent.EpochEnd end) {
-            epochEndView = end.view();
         }
         durable.appended(last(), entry);
         return entry;
@@ -228,8 +242,6 @@ final class RaftLog {
             if (entry.content() instanceof EntryContent.BlockEntry blockEntry) {
                 numbers.set(blockEntry.block().origin(), blockEntry.number() - 1);
                 blockEntry.block().slab().release();
-            } else if (entry.content() instanceof EntryContent.EpochEnd) {
-                epochEndView = null;
             }
             bytes -= entry.bytes();
             size--;
@@ -241,10 +253,17 @@ final class RaftLog {
         }
     }
 
-    /** Discards all entries up to a position, which is committed and delivered here. */
-    void compact(long upTo) {
+    /**
+     * Discards the entries up to a position, which all members hold. While a node with a log on disk is outside the view, they may still fill most of the
+     * limit, so that it needs no snapshot when it returns.
+     */
+    void compact(long upTo, long limitBytes) {
         long to = Math.min(upTo, last());
         while (base.position() < to) {
+            if (durable.isDurable() && isAnyOutside() && bytes + (long) size * ENTRY_BYTES <= limitBytes / 8 * 5) {
+                detach(to);
+                return;
+            }
             LogEntry entry = at(base.position() + 1);
             View baseView = base.view();
             VoterConfiguration baseConfig = base.config();
@@ -263,6 +282,31 @@ final class RaftLog {
             ring[head] = null;
             head = head + 1 & ring.length - 1;
             size--;
+        }
+    }
+
+    private boolean isAnyOutside() {
+        for (Member replica : binding.replicas()) {
+            if (!view.contains(replica.id())) {
+                return true;
+            }
+        }
+        return base.view().number() != view.number()
+                && base.view().members().stream()
+                        .anyMatch(member -> view.member(member.name()).isEmpty());
+    }
+
+    /** Copies the blocks that stay for long. Each would otherwise keep a whole buffer of the network in use. */
+    private void detach(long upTo) {
+        for (held = held(); held < upTo; held++) {
+            LogEntry entry = at(held + 1);
+            if (entry.content() instanceof EntryContent.BlockEntry old) {
+                ring[slot(held - base.position())] = new LogEntry(
+                        entry.term(),
+                        entry.index(),
+                        new EntryContent.BlockEntry(old.number(), old.block().copy()));
+                old.block().slab().release();
+            }
         }
     }
 

@@ -3,7 +3,6 @@ package org.consort.quorum;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.consort.Member;
 import org.consort.MemberId;
@@ -23,12 +22,6 @@ final class RaftMachine {
     private static final long LEAVE_NANOS = 50_000_000L;
     private static final long LEADERLESS_NANOS = 1_000_000_000L;
 
-    /**
-     * Above every term of a running epoch. A damaged disk may have forgotten its last terms. If one was used again, different entries would have the
-     * same position and term, and logs that differ would seem to match.
-     */
-    static final long FIRST_RECOVERY_TERM = 1L << 40;
-
     final RaftContext context;
     final RaftLog log;
     final TermState term;
@@ -40,7 +33,6 @@ final class RaftMachine {
     final LeaderElection election;
     final ReadIndex reads;
     private final DurableState durable;
-    final EpochRecovery recovery;
     private final StallReport stall;
     private @Nullable Leader leader;
     private @Nullable MembershipChange changes;
@@ -52,58 +44,55 @@ final class RaftMachine {
     private long leaveDueNanos = Long.MIN_VALUE;
     private long readDueNanos = Long.MAX_VALUE;
 
-    /** The member to which a machine belongs, its settings, and its host. */
-    record MachineContext(QuorumSettings settings, MemberId self, GatedContext host) {}
-
-    /** Creates a machine that starts without earlier state. */
-    RaftMachine(MachineContext machineContext, EpochStart epochStart) {
-        this(machineContext, epochStart, baseOf(epochStart, machineContext.settings()), false);
-    }
-
-    private RaftMachine(MachineContext machineContext, EpochStart epochStart, LogBase base, boolean resumed) {
-        QuorumSettings settings = machineContext.settings();
-        MemberId self = machineContext.self();
-        GatedContext host = machineContext.host();
+    /** @param recovered what an earlier process had on disk, if anything */
+    RaftMachine(
+            QuorumSettings settings, Member self, GatedContext host, EpochStart epochStart, RecoveredState recovered) {
         View view = epochStart.view();
-        VoterBinding binding = new VoterBinding(resumed);
+        LogRecords.Head head = recovered.head(epochStart).orElse(null);
+        LogBase base = head == null ? baseOf(epochStart, settings) : head.base();
+        VoterBinding binding = new VoterBinding(settings.isDurable(), self, base.config());
         durable = new DurableState(host, settings.isDurable());
         log = new RaftLog(base, durable, binding);
-        int ordinal = resumed ? binding.bind(self).ordinal() : log.ordinalOf(self);
-        term = new TermState();
+        term = new TermState(settings.isDurable());
         status = new MemberStatus();
         MessageSender sender = new MessageSender(host, term, view.line());
         Quorum quorum = new Quorum(view, status, settings.isDurable());
-        context = new RaftContext(self, ordinal, settings, host, log, term, status, quorum, sender, durable, resumed);
+        context = new RaftContext(
+                self.id(),
+                binding.of(self).seat(),
+                settings,
+                host,
+                log,
+                term,
+                status,
+                quorum,
+                sender,
+                durable,
+                binding);
         host.mute(!durable.isBegun() && !base.isUnknown());
-        pendingBlocks = new PendingBlocks(ordinal, log, sender);
-        delivery = new CommitDelivery(context, pendingBlocks);
+        pendingBlocks = new PendingBlocks(log.ordinalOf(self.id()), log, sender);
+        delivery = new CommitDelivery(context, pendingBlocks, view);
         follower = new Follower(context, pendingBlocks, delivery);
         timer = new ElectionTimer(context);
         election = new LeaderElection(context, delivery, timer);
         reads = new ReadIndex(context, delivery);
-        recovery = new EpochRecovery(context, delivery);
-        stall = new StallReport(context, delivery, recovery, LEADERLESS_NANOS);
+        stall = new StallReport(context, delivery, LEADERLESS_NANOS);
+        if (head == null) {
+            delivery.begin(base);
+        } else {
+            restore(head, recovered);
+        }
     }
 
-    /** Creates a machine that continues from what an earlier process of its member had on disk. */
-    static RaftMachine resumed(MachineContext machineContext, EpochStart epochStart, RecoveredState recovered) {
-        Optional<LogRecords.Head> head = recovered.head(epochStart);
-        RaftMachine made = new RaftMachine(
-                machineContext,
-                epochStart,
-                head.map(LogRecords.Head::base).orElse(baseOf(epochStart, machineContext.settings())),
-                true);
-        if (head.isPresent()) {
-            made.log.begin(head.get().base(), head.get().numbers());
-            made.delivery.recoveredCommit(recovered.replay(made.log, made.term, epochStart.view()));
-            if (made.log.last() < head.get().delivered()) {
-                throw new MalformedException("the records end before the snapshot");
-            }
-            made.delivery.restore(head.get().delivered(), head.get().nextIndex(), epochStart.view());
-            made.durable.resume(made.term, made.log.last());
+    private void restore(LogRecords.Head head, RecoveredState recovered) {
+        log.begin(head.base(), head.numbers());
+        long committed = recovered.replay(log, term, delivery.view());
+        if (log.last() < head.delivered()) {
+            throw new MalformedException("the records end before the snapshot");
         }
-        made.term.advanceTo(FIRST_RECOVERY_TERM);
-        return made;
+        delivery.begin(log.baseAfter(head.delivered()));
+        delivery.commit(committed);
+        durable.resume(term, log.last());
     }
 
     /**
@@ -177,6 +166,9 @@ final class RaftMachine {
     }
 
     void admit(Member joiner, long nowNanos) {
+        if (!delivery.isMember() && !isInStep()) {
+            return;
+        }
         MemberId heard = term.leader().orElse(null);
         if (term.isLeading()) {
             status.joins(joiner, nowNanos);
@@ -186,6 +178,12 @@ final class RaftMachine {
             }
             context.sender().admit(heard, joiner);
         }
+    }
+
+    /** Whether this process stores the entries of the present term, so that the group would not have to wait for it. */
+    private boolean isInStep() {
+        return durable.failureReason().isEmpty()
+                && (leader == null ? follower.matchesLeader() : leader.isEstablished());
     }
 
     void changeVoters(List<VoterId> expected, List<VoterId> wanted, long nowNanos) {
@@ -223,36 +221,35 @@ final class RaftMachine {
         }
     }
 
-    /** A leader that can't store what it orders must not lead: it asks another member to start an election. */
-    void diskFails(String why) {
-        durable.fails(why);
-        Leader now = leader;
-        if (!why.isEmpty() && now != null) {
+    /** A leader whose disk fails hands over as soon as the others commit without it. Before that, no other leader would do better. */
+    private void resignIfDiskFails(Leader now) {
+        if (!durable.failureReason().isEmpty() && delivery.committed() > durable.stable()) {
             now.bestSuccessor().ifPresent(successor -> context.sender().plain(successor.id(), MessageKind.TIMEOUT_NOW));
             term.stepDown();
         }
     }
 
-    void returned(Member is) {
-        recovery.returned(is);
-    }
-
-    /** The identity under which a process acts: after a crash, that of its disk. */
-    MemberId known(MemberId process) {
-        return context.resumed() ? recovery.known(process) : process;
-    }
-
-    /** Delivers what the recovered records show to be committed. */
-    void deliverCommitted() {
-        delivery.commit(delivery.recoveredCommit());
-        delivery.advance();
+    void replicas(List<Member> present) {
+        List<Member> added = present.stream()
+                .filter(replica -> !context.binding().isReplica(replica.id()))
+                .toList();
+        log.replicas(present);
+        status.replicasChanged();
+        added.forEach(replica -> linkUp(replica.id()));
     }
 
     /** Called after every input: runs until nothing more follows from it. */
     void advance(long nowNanos) {
-        if (context.host().isOut()) {
-            return;
+        if (!context.host().isOut()) {
+            step(nowNanos);
         }
+        if (durable.isDurable() && (context.host().isOut() || context.host().isOver())) {
+            // There may be no further burst.
+            durable.flush(term, delivery.committed());
+        }
+    }
+
+    private void step(long nowNanos) {
         if (owesWake && needsLeader()) {
             wakeAll(nowNanos);
         } else if (!term.hasLeader()) {
@@ -263,6 +260,7 @@ final class RaftMachine {
         Leader now = leader;
         if (now != null) {
             now.tick(nowNanos);
+            resignIfDiskFails(now);
             updateRole(nowNanos);
         }
         pendingBlocks.deliverBestEffort(delivery);
@@ -306,7 +304,7 @@ final class RaftMachine {
         owesWake = false;
         timer.resume(nowNanos);
         for (Voter voter : log.config().all()) {
-            if (voter.ordinal() != context.ordinal()) {
+            if (voter.seat() != context.seat()) {
                 context.sender().plain(voter.id(), MessageKind.WAKE);
             }
         }
@@ -327,7 +325,7 @@ final class RaftMachine {
      * until the term is stable (§3.8).
      */
     void burstEnd(long nowNanos) {
-        durable.sync(term, delivery.committed());
+        durable.sync(term, delivery.committed(), nowNanos);
         if (!durable.isTermStable()) {
             return;
         }
@@ -352,18 +350,18 @@ final class RaftMachine {
         Leader now = leader;
         long next = now == null ? election.nextDeadlineNanos() : now.nextDeadlineNanos();
         next = Math.min(next, readDueNanos);
-        next = context.resumed() && now != null ? Math.min(next, recovery.nextDeadlineNanos(now)) : next;
+        next = Math.min(next, durable.nextDeadlineNanos());
         return requestsLeave() ? Math.min(next, leaveDueNanos) : next;
     }
 
     Map<String, String> statistics() {
         Map<String, String> all = new TreeMap<>();
         all.put("quorum.role", term.role().name().toLowerCase(java.util.Locale.ROOT));
-        all.put("quorum.term", String.valueOf(term.number()));
+        all.put("quorum.term", String.valueOf(term.untagged(term.number())));
         all.put("quorum.leader", term.leader().map(MemberId::toString).orElse("none"));
         // Without a leader, this member has to assume that the joiner in its last view has a vote.
         all.put("quorum.voters", (term.hasLeader() ? log.config() : log.nextConfig()).toString());
-        all.put("quorum.last", log.lastTerm() + "." + log.last());
+        all.put("quorum.last", term.untagged(log.lastTerm()) + "." + log.last());
         all.put("quorum.committed", String.valueOf(delivery.committed()));
         all.put("quorum.kept.bytes", String.valueOf(log.bytes()));
         all.put("quorum.window.used.bytes", String.valueOf(pendingBlocks.bytes()));
@@ -406,12 +404,8 @@ final class RaftMachine {
         if (now == null || how == null || !term.isLeading()) {
             return false;
         }
-        if (!context.resumed()) {
-            how.transferLeadership(leaving && pendingBlocks.isAllInLog(), nowNanos);
-        }
-        return context.resumed()
-                ? now.commit() | recovery.step(now, nowNanos)
-                : now.appendOwn() | now.commit() | how.step(nowNanos);
+        how.transferLeadership(leaving && pendingBlocks.isAllInLog(), nowNanos);
+        return now.appendOwn() | now.commit() | how.step(nowNanos);
     }
 
     /** Starts or ends the leadership of this member, and forgets what was known about an earlier leader's log. */
@@ -450,7 +444,7 @@ final class RaftMachine {
         return durable.isDurable()
                 && term.isLeading()
                 && log.config().withAbsent().size() == 1
-                && log.config().has(context.ordinal())
+                && log.config().has(context.seat())
                 && pendingBlocks.bytes() == 0;
     }
 

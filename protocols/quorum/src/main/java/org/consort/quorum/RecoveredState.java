@@ -28,7 +28,7 @@ final class RecoveredState {
         }
         ByteReader in = reader(records.get(0));
         in.check(in.getByte() == LogRecords.HEAD, "the records don't begin with a head");
-        LogRecords.readTerm(in, new TermState());
+        LogRecords.readTerm(in, new TermState(true));
         LogRecords.Head head = LogRecords.readHead(in, epochStart.view());
         in.check(head.nextIndex() == epochStart.nextIndex(), "the head belongs to another snapshot");
         return Optional.of(head);
@@ -47,7 +47,13 @@ final class RecoveredState {
                     log.truncate(Math.max(base.position(), log.base().position()) + 1);
                 }
                 case LogRecords.TERM -> LogRecords.readTerm(in, term);
-                case LogRecords.ENTRY -> entry(in, log, term, like);
+                case LogRecords.ENTRY -> entry(in.getCounter(), in, log, like);
+                case LogRecords.REPLACED -> in.check(in.getCounter() <= log.last(), "the snapshot is too old");
+                case LogRecords.KEPT -> {
+                    if (in.getCounter() == log.last() + 1 && in.getCounter() == log.lastTerm()) {
+                        entry(log.last() + 1, in, log, like);
+                    }
+                }
                 case LogRecords.CUT -> {
                     log.truncate(in.getCounter());
                     committed = Math.min(committed, log.last());
@@ -56,11 +62,11 @@ final class RecoveredState {
                 default -> throw new MalformedException("unknown record kind");
             }
         }
+        term.advanceTo(log.lastTerm());
         return Math.min(committed, log.last());
     }
 
-    private static void entry(ByteReader in, RaftLog log, TermState term, View like) {
-        long position = in.getCounter();
+    private static void entry(long position, ByteReader in, RaftLog log, View like) {
         int kind = in.getByte();
         long of = in.getCounter();
         if (position <= log.base().position()) {
@@ -68,9 +74,6 @@ final class RecoveredState {
         }
         in.check(position == log.last() + 1, "a gap in the entries");
         log.append(of, AppendEntries.at(EntryCodec.read(kind, in, like), log.nextIndex()));
-        if (of > term.number()) {
-            term.restore(of, Optional.empty());
-        }
     }
 
     /** Releases the records. */

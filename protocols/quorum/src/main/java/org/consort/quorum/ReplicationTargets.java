@@ -14,7 +14,9 @@ final class ReplicationTargets implements Iterable<Progress> {
     private long stuckAt = Long.MIN_VALUE;
     private int stuckBeats;
 
+    /** Replaces an earlier process in the same seat. */
     void add(Progress other) {
+        all.remove(find(other.seat()));
         all.add(other);
     }
 
@@ -28,9 +30,9 @@ final class ReplicationTargets implements Iterable<Progress> {
     }
 
     @Nullable
-    Progress find(int ordinal) {
+    Progress find(int seat) {
         for (int i = 0; i < all.size(); i++) {
-            if (all.get(i).ordinal() == ordinal) {
+            if (all.get(i).seat() == seat) {
                 return all.get(i);
             }
         }

@@ -1,24 +1,25 @@
 package org.consort.quorum;
 
 /** Tells the operator why the group can't continue, and for which members it waits. */
-final class StallReport implements VotePredicate {
+final class StallReport {
 
     private static final String WITNESS =
             "this member has missed entries, and rejoins when the group no longer needs its vote";
 
+    /** Slow disks get this many timeouts to store an entry. */
+    private static final int DISK_FACTOR = 4;
+
     private final RaftContext context;
     private final CommitDelivery delivery;
-    private final EpochRecovery recovery;
     private final long timeoutNanos;
     private long leaderlessNanos;
     private long committed;
     private long progressNanos;
     private String why = "";
 
-    StallReport(RaftContext context, CommitDelivery delivery, EpochRecovery recovery, long timeoutNanos) {
+    StallReport(RaftContext context, CommitDelivery delivery, long timeoutNanos) {
         this.delivery = delivery;
         this.context = context;
-        this.recovery = recovery;
         this.timeoutNanos = timeoutNanos;
     }
 
@@ -52,54 +53,30 @@ final class StallReport implements VotePredicate {
         context.host().stalled(why.isEmpty() && delivery.isWitness() ? WITNESS : why);
     }
 
-    /** True if a voter is neither suspected nor dead. */
-    @Override
-    public boolean has(int ordinal) {
-        for (Voter voter : context.log().config().all()) {
-            if (voter.ordinal() == ordinal) {
-                return !context.status().isGone(voter.id());
-            }
-        }
-        return false;
-    }
-
     private String why(String obstacle, long nowNanos) {
-        if (context.resumed()) {
-            String missing = recovery.missing();
-            return missing.isEmpty()
-                    ? ""
-                    : "waiting for " + missing + " to return; the voters are "
-                            + context.log().config().names();
-        }
+        VoterConfiguration config = context.log().config();
         boolean leaderless = nowNanos - leaderlessNanos > timeoutNanos;
         if (context.log().base().isUnknown()) {
             return leaderless ? "waiting for a leader to tell this joiner where its log begins" : "";
         }
-        if (context.durable().isDurable() && nowNanos - progressNanos > timeoutNanos && lacksVoter()) {
-            // A voter whose disk fails still answers, so only the missing ones can help.
-            return "too few of the voters " + context.log().config().names() + " are storing entries";
+        if (context.durable().isDurable() && nowNanos - progressNanos > DISK_FACTOR * timeoutNanos) {
+            return "too few of the voters " + config.names() + " are storing entries: check their disks";
         }
         if (context.term().isLeading()
                 && obstacle.isEmpty()
                 && context.status().hasNoSuspects(context.log().view())
-                && context.quorum().of(context.log().config(), ordinal -> true)) {
+                && context.quorum().of(config, seat -> true)) {
             return "";
         }
-        if (!context.quorum().of(context.log().config(), this)) {
-            return "too few of the voters " + context.log().config().names() + " are reachable; waiting for "
-                    + missing();
+        if (!context.quorum().of(config, new AvailableVoters(config, delivery))) {
+            return "too few of the voters " + config.names() + " are reachable; waiting for " + missing();
         }
         if (context.term().isLeading()) {
             return obstacle.isEmpty() ? "" : obstacle + "; waiting for " + missing();
         }
-        return leaderless ? "no leader has been elected yet" : "";
-    }
-
-    private boolean lacksVoter() {
-        return context.log().config().withAbsent().stream()
-                .anyMatch(voter -> voter.isAbsent()
-                        || !delivery.view().contains(voter.id())
-                        || context.status().isGone(voter.id()));
+        String cause =
+                context.durable().isTermStable() ? ", or it is out of reach" : "; this node is waiting for its disk";
+        return leaderless ? "no leader has been elected yet" + cause : "";
     }
 
     private String ofDisk(String other) {
@@ -120,7 +97,7 @@ final class StallReport implements VotePredicate {
     private String missing() {
         StringBuilder names = new StringBuilder();
         for (Voter voter : context.log().config().withAbsent()) {
-            if (voter.isAbsent() || context.status().isGone(voter.id())) {
+            if (voter.isAbsent() || delivery.isGone(voter.id())) {
                 names.append(names.length() == 0 ? "" : ", ").append(voter.id().name());
             }
         }

@@ -1,6 +1,8 @@
 package org.consort.quorum;
 
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import org.consort.MemberId;
 import org.jspecify.annotations.Nullable;
 
@@ -22,10 +24,27 @@ final class TermState {
         LEADER
     }
 
+    private static final int TAG_BITS = 24;
+
+    private final int tagBits;
+    private final Set<Long> diverged = new HashSet<>();
     private long number;
     private @Nullable MemberId vote;
     private @Nullable MemberId leader;
     private Role role = Role.FOLLOWER;
+
+    /**
+     * @param isDurable whether a candidate tags its term with its identity, like a ballot of Paxos. A disk that was damaged or copied can forget a term. If
+     *     that was used again, different entries would have the same position and term, and logs that differ would seem to match
+     */
+    TermState(boolean isDurable) {
+        tagBits = isDurable ? TAG_BITS : 0;
+    }
+
+    /** A term without its tag, for operators. */
+    long untagged(long term) {
+        return term >>> tagBits;
+    }
 
     long number() {
         return number;
@@ -108,7 +127,8 @@ final class TermState {
     }
 
     void becomeCandidate(MemberId self) {
-        number++;
+        long hash = (self.incarnation() * 31 + self.name().hashCode()) * 0x9E3779B97F4A7C15L >>> Long.SIZE - TAG_BITS;
+        number = (untagged(number) + 1 << tagBits) + hash % (1L << tagBits);
         vote = self;
         leader = null;
         role = Role.CANDIDATE;
@@ -123,5 +143,15 @@ final class TermState {
     void stepDown() {
         role = Role.FOLLOWER;
         leader = null;
+    }
+
+    /** The leader of this term lacks an entry that is committed here, so a disk has lost data. So does every log that has an entry of this term. */
+    void leaderHasDiverged() {
+        diverged.add(number);
+        stepDown();
+    }
+
+    boolean hasDiverged(long term) {
+        return !diverged.isEmpty() && diverged.contains(term);
     }
 }

@@ -101,13 +101,13 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former, Stage stage) {
         return new VoterConfiguration(voters, List.of());
     }
 
-    boolean has(int ordinal) {
-        return has(voters, ordinal) || has(former, ordinal);
+    boolean has(int seat) {
+        return has(voters, seat) || has(former, seat);
     }
 
-    static boolean has(List<Voter> voters, int ordinal) {
+    static boolean has(List<Voter> voters, int seat) {
         for (Voter voter : voters) {
-            if (voter.ordinal() == ordinal) {
+            if (voter.seat() == seat) {
                 return true;
             }
         }
@@ -132,7 +132,7 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former, Stage stage) {
     List<Voter> withAbsent() {
         List<Voter> all = new ArrayList<>(voters);
         for (Voter voter : former) {
-            if (voter.isAbsent() ? !voters.contains(voter) : !has(voters, voter.ordinal())) {
+            if (voter.isAbsent() ? !voters.contains(voter) : !has(voters, voter.seat())) {
                 all.add(voter);
             }
         }
@@ -157,7 +157,7 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former, Stage stage) {
     private static void write(Frame frame, List<Voter> voters) {
         frame.putInt(voters.size());
         for (Voter voter : voters) {
-            frame.putInt(voter.ordinal());
+            frame.putInt(voter.seat());
             frame.putId(voter.id());
         }
     }
@@ -166,9 +166,9 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former, Stage stage) {
         int count = in.count(VOTER_LIMIT, 16);
         List<Voter> voters = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            int ordinal = in.getOrdinal();
-            in.check(!has(voters, ordinal), "a duplicate voter");
-            voters.add(new Voter(ordinal, in.getId()));
+            int seat = in.getOrdinal();
+            in.check(!has(voters, seat), "a duplicate voter");
+            voters.add(new Voter(seat, in.getId()));
         }
         return voters;
     }

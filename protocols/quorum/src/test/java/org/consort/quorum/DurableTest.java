@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.VoterId;
 import org.consort.spi.Frame;
 import org.consort.spi.Settings;
 import org.consort.spi.Slab;
@@ -42,15 +44,16 @@ class DurableTest {
     private static final class Host implements ProtocolContext {
         final List<ByteBuffer> stored = new ArrayList<>();
         final List<String> sent = new ArrayList<>();
-        final List<View> resumed = new ArrayList<>();
         final List<Long> delivered = new ArrayList<>();
         private final Frame frame = new Frame();
         private long syncs;
         boolean lastVote;
+        long lastTerm;
 
         @Override
         public Channel.Offer send(MemberId to, Frame filled) {
             ByteBuffer flat = flat(filled);
+            lastTerm = flat.order(ByteOrder.LITTLE_ENDIAN).getLong(1 + Long.BYTES);
             sent.add(flat.get(0) + " to " + to.name());
             if (flat.get(0) == MessageKind.VOTE) {
                 lastVote = flat.get(18) == 1;
@@ -81,11 +84,6 @@ class DurableTest {
         @Override
         public long sync() {
             return ++syncs;
-        }
-
-        @Override
-        public void resumed(View view) {
-            resumed.add(view);
         }
 
         @Override
@@ -286,6 +284,32 @@ class DurableTest {
     }
 
     @Test
+    void a_snapshot_does_not_cost_the_term_or_the_entries_after_it() {
+        checkpoint();
+        List<ByteBuffer> records =
+                new ArrayList<>(List.of(ByteBuffer.wrap(machine.snapshotRecord().orElseThrow())));
+        takes(A, append(3));
+        end();
+        stored();
+        Map<String, String> before = machine.statistics();
+        machine.recordsToKeep().forEach(record -> records.add(ByteBuffer.wrap(record)));
+        restart(records);
+        assertEquals(before.get("quorum.last"), machine.statistics().get("quorum.last"), "§5.1");
+        takes(C, ask(2));
+        end();
+        assertEquals(3, host.lastTerm);
+    }
+
+    @Test
+    void a_disk_that_has_forgotten_a_term_does_not_use_it_again() {
+        TermState first = new TermState(true);
+        TermState second = new TermState(true);
+        first.becomeCandidate(B);
+        second.becomeCandidate(new MemberId("b", 2));
+        assertTrue(first.number() != second.number());
+    }
+
+    @Test
     void a_leader_whose_disk_fails_hands_over_and_stands_no_more() {
         checkpoint();
         machine.diskFails("no space left on device", now);
@@ -327,10 +351,10 @@ class DurableTest {
         takes(A, frame(MessageKind.VOTE, 0).putByte(0).putByte(1).putLong(0));
         end();
         stored();
-        takes(A, frame(MessageKind.VOTE, 1).putByte(1).putByte(1).putLong(1));
+        takes(A, frame(MessageKind.VOTE, host.lastTerm).putByte(1).putByte(1).putLong(host.lastTerm));
         end();
         stored();
-        takes(A, frame(MessageKind.APPENDED, 1).putLong(1).putLong(0));
+        takes(A, frame(MessageKind.APPENDED, host.lastTerm).putLong(1).putLong(0));
         end();
         assertEquals("leader", machine.statistics().get("quorum.role"));
         assertEquals("1", machine.statistics().get("quorum.committed"));
@@ -343,20 +367,20 @@ class DurableTest {
     }
 
     private void restart() {
-        List<ByteBuffer> records = List.copyOf(host.stored);
+        restart(List.copyOf(host.stored));
+    }
+
+    private void restart(List<ByteBuffer> records) {
+        Member process = new Member(0, new MemberId("b", 2), Map.of(), Map.of(VoterId.DISK_PROPERTY, "1"));
         machine.close();
-        machine = make(B, host);
+        machine = make(process.id(), host);
         for (ByteBuffer record : records) {
             Slab slab = Slab.of(record.duplicate());
             machine.recovered(slab, 0, record.remaining());
             slab.release();
         }
-        machine.resume(new EpochStart(1, VIEW, 2, List.of(), false, VoterSet.NONE), now);
-        for (Member member : VIEW.members()) {
-            machine.returned(member);
-        }
-        machine.linkUp(A, now);
-        machine.linkUp(C, now);
+        machine.resume(new EpochStart(1, VIEW, 2, List.of(), false, VoterSet.NONE), process, now);
+        machine.replicas(List.of(member(0, A), member(2, C)), now);
         end();
         stored();
     }

@@ -28,6 +28,7 @@ final class GroupHandlers {
             All others rejoin it, including those that return later, and save entries that only they had in a divergence file.
             Entries that only unreachable members had are lost, even if they were acknowledged. If those members are still running as a group,
             everything that they order until they reconnect is lost too. Bring them back instead if you can.
+            A durable group gets a new ID instead: each other node joins only after you have moved its directory log-GROUP away.
             --force is refused while the protocol still orders messages, unless you add --insist.""";
 
     private GroupHandlers() {}
@@ -237,7 +238,7 @@ final class GroupHandlers {
                         ? "nothing: all members were reached"
                         : "entries that only " + String.join(",", forced.missing()) + " had after index "
                                 + forced.lastIndex()
-                                + "; when those members return, they save any that they still have in their divergence files");
+                                + "; those members keep any that they still have, in their logs or in divergence files");
         return ApiResponse.of(facts);
     }
 

@@ -56,6 +56,8 @@ enum Probe {
                 Group.Status status = group.status();
                 if (status.has(Group.Condition.Kind.DISK_FAILING)) {
                     faults.add("the disk of group '" + group.name() + "' is failing");
+                } else if (status.has(Group.Condition.Kind.OTHER_GROUP)) {
+                    faults.add("group '" + group.name() + "' has met another group with its name");
                 } else if (status.state() == Group.State.ACTIVE && status.has(Group.Condition.Kind.VOTER_MISSING)) {
                     faults.add("group '" + group.name() + "' is missing a voter; further failures that it can bear: "
                             + status.failureTolerance());

@@ -35,6 +35,9 @@ public interface Application {
     /** The disk of a node that does not run was replaced. */
     default void lostFiles(String node) {}
 
+    /** The operator is about to move away the log of this node, which the group refuses. */
+    default void movesLogAway(String node) {}
+
     /**
      * A request of the schedule's load has its outcome.
      *

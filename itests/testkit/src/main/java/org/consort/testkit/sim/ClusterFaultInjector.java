@@ -90,6 +90,8 @@ final class ClusterFaultInjector {
             crashLastCopies(f);
         } else if (fault instanceof Fault.SecondProcess f) {
             startSecond(f);
+        } else if (fault instanceof Fault.StartCopies f) {
+            sim.startCopies(f.nodes());
         } else if (fault instanceof Fault.DiskSmall f) {
             sim.disk(f.who()).capacity(f.bytes());
         } else if (fault instanceof Fault.Kill f) {
@@ -102,8 +104,14 @@ final class ClusterFaultInjector {
             sim.disk(f.who()).full(true);
             later(f.millis(), () -> sim.disk(f.who()).full(false));
         } else if (fault instanceof Fault.DiskSlow f) {
-            with(f.who(), n -> n.process().slowDisk(f.micros() * 1_000));
-            later(f.millis(), () -> with(f.who(), n -> n.process().slowDisk(0)));
+            sim.disk(f.who()).slow(f.micros() * 1_000);
+            later(f.millis(), () -> sim.disk(f.who()).slow(0));
+        } else if (fault instanceof Fault.DiskHangs f) {
+            sim.disk(f.who()).hangs(true);
+            later(f.millis(), () -> sim.disk(f.who()).hangs(false));
+        } else if (fault instanceof Fault.SnapshotsSlow f) {
+            sim.disk(f.who()).slowSnapshots(f.eachMillis() * VirtualClock.MILLI);
+            later(f.millis(), () -> sim.disk(f.who()).slowSnapshots(0));
         } else if (fault instanceof Fault.DiskFails f) {
             sim.disk(f.who()).failForces(f.times());
         } else if (fault instanceof Fault.DiskFlips f) {

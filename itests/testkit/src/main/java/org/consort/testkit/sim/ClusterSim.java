@@ -145,6 +145,7 @@ public final class ClusterSim {
     private final SimContext context;
     private final Path files;
     private final Map<String, SimNode> nodes = new LinkedHashMap<>();
+    private final List<Group> copies = new ArrayList<>();
     private final Set<String> wiped = new HashSet<>();
     private final Map<String, Integer> migrationTargets = new HashMap<>();
     private final Map<String, SimDisk> disks = new LinkedHashMap<>();
@@ -152,6 +153,7 @@ public final class ClusterSim {
     private final Map<MemberId, View> views = new LinkedHashMap<>();
     private final ClusterFaultInjector injector;
     private final Quiescence quiescence;
+    private final LogConflicts conflicts = new LogConflicts(this);
     private Optional<String> failure = Optional.empty();
     private long founders;
     private boolean lost;
@@ -240,6 +242,7 @@ public final class ClusterSim {
 
     private void settle() {
         quiescence.begins();
+        conflicts.begin();
         long giveUpAt = context.clock.nowNanos() + SETTLE_NANOS;
         do {
             until(giveUpAt, quiescence::isQuiescent);
@@ -264,6 +267,7 @@ public final class ClusterSim {
         while (context.clock.nowNanos() < nanos && failure.isEmpty() && !condition.getAsBoolean()) {
             context.clock.runUntil(Math.min(nanos, context.clock.nowNanos() + STEP_NANOS));
             nodes.values().forEach(SimNode::checkIncarnation);
+            conflicts.resolve();
             if (context.clock.isExhausted()) {
                 fail("too many steps, probably a livelock between nodes; " + quiescence.describe());
             }
@@ -368,6 +372,22 @@ public final class ClusterSim {
         return Optional.of(process);
     }
 
+    /** See {@link Fault.StartCopies}. */
+    void startCopies(List<String> names) {
+        String[] seeds = names.stream()
+                .map(name -> SimContext.address(SimTransport.TYPE, name + "2"))
+                .toArray(String[]::new);
+        for (String name : names) {
+            SimProcess process = new SimProcess(context, name + "2");
+            SimModules modules = new SimModules(this, process);
+            copies.add(ConsortNode.open(
+                            NodeSettings.named(name),
+                            modules,
+                            new SimEnvironment(process, disk(name).fromImage()))
+                    .join(plan.group(schedule, name).seeds(seeds), modules.recorder()));
+        }
+    }
+
     /** Names of nodes whose log directories were moved away: they never found a group again. */
     Set<String> wiped() {
         return wiped;
@@ -421,10 +441,15 @@ public final class ClusterSim {
     }
 
     void recordEvent(Event event) {
+        if (!copies.isEmpty() && copies.stream().anyMatch(copy -> copy.self().equals(event.at()))) {
+            return;
+        }
         if (event instanceof Event.Began began) {
             views.put(began.at(), began.view());
+            conflicts.entered(began.at(), began.view());
         } else if (event instanceof Event.Installed installed) {
             views.put(installed.at(), installed.view());
+            conflicts.entered(installed.at(), installed.view());
             recordEjected(installed.view());
         }
         if (!(event instanceof Event.Ended) && ended.contains(event.at())) {

@@ -1,5 +1,6 @@
 package org.consort.testkit.sim;
 
+import java.util.List;
 import java.util.Set;
 import org.consort.ProtocolStack;
 
@@ -133,6 +134,15 @@ public sealed interface Fault {
 
     /** A node's disk takes this long for each operation. */
     record DiskSlow(String who, long micros, long millis) implements Fault {}
+
+    /** No operation on a node's disk completes for a time, and none fails. */
+    record DiskHangs(String who, long millis) implements Fault {}
+
+    /** For a time, a node needs {@code eachMillis} to write a snapshot of its log, as if the state were large. */
+    record SnapshotsSlow(String who, long eachMillis, long millis) implements Fault {}
+
+    /** The {@linkplain DiskImage images} of these nodes start at other addresses, with each other as seeds. What they do is not part of the history. */
+    record StartCopies(List<String> nodes) implements Fault {}
 
     /** A node's disk fails to sync files this many times. */
     record DiskFails(String who, int times) implements Fault {}

@@ -59,7 +59,8 @@ final class Quiescence {
         if (in.isEmpty() || alive.size() > in.size()) {
             return in.isEmpty();
         }
-        if (!in.stream().allMatch(SimNode::isActive)) {
+        if (!in.stream().allMatch(SimNode::isActive)
+                || sim.running().stream().anyMatch(LogConflicts::wasStoppedByForce)) {
             return false;
         }
         View view = in.get(0).group().view();

@@ -59,6 +59,9 @@ final class SimDisk implements Disk {
     private boolean locked;
     private boolean full;
     private int failures;
+    private long slowNanos;
+    private long snapshotNanos;
+    private boolean hangs;
     private boolean isDamaged;
     private Optional<Map<String, byte[]>> image = Optional.empty();
 
@@ -69,9 +72,26 @@ final class SimDisk implements Disk {
         this.latencyNanos = random.between(0, 6) * VirtualClock.MILLI;
     }
 
-    /** How long each operation takes, without faults. */
+    /** How long each operation on the log takes. */
     long latencyNanos() {
-        return latencyNanos;
+        return latencyNanos + slowNanos;
+    }
+
+    void slow(long nanos) {
+        slowNanos = nanos;
+    }
+
+    void slowSnapshots(long nanos) {
+        snapshotNanos = nanos;
+    }
+
+    void hangs(boolean now) {
+        hangs = now;
+    }
+
+    /** Whether an operation that has taken this long completes now. */
+    boolean completes(boolean isSnapshot, long nanos) {
+        return !hangs && (!isSnapshot || nanos >= snapshotNanos);
     }
 
     Path directory() {
@@ -128,6 +148,9 @@ final class SimDisk implements Disk {
         full = false;
         capacityBytes = Long.MAX_VALUE;
         failures = 0;
+        slowNanos = 0;
+        snapshotNanos = 0;
+        hangs = false;
     }
 
     /** Whether anything but its node has changed it since the directory was last moved away. */
@@ -185,6 +208,13 @@ final class SimDisk implements Disk {
 
     void restoreImage() {
         image.ifPresent(this::replace);
+    }
+
+    /** Another disk with the content of the image. */
+    SimDisk fromImage() {
+        SimDisk other = new SimDisk(random.split(), directory);
+        other.replace(image.orElseThrow());
+        return other;
     }
 
     /** Flips a bit somewhere in what was stable long before; false if there is nothing to flip. */

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Registration;
 import org.consort.host.runtime.CrashReporter;
@@ -18,6 +20,7 @@ import org.consort.spi.MemoryShare;
 final class SimEnvironment implements Environment {
 
     private static final long EPOCH_MILLIS = 1_800_000_000_000L;
+    private static final long POLL_NANOS = 20 * VirtualClock.MILLI;
     private static final long LAG_NANOS = VirtualClock.MILLI;
 
     private final SimProcess process;
@@ -113,6 +116,7 @@ final class SimEnvironment implements Environment {
     private final class SimExecutor implements TaskExecutor {
         private final List<SimThread> simThreads;
         private final boolean storage;
+        private final Queue<Runnable> due = new ArrayDeque<>();
         private long freeAt;
         private boolean closed;
 
@@ -126,12 +130,29 @@ final class SimEnvironment implements Environment {
             if (closed) {
                 return false;
             }
-            long work = storage ? disk.latencyNanos() + process.diskNanos() : 0;
+            long work = storage ? disk.latencyNanos() : 0;
             long at = process.context().clock.nowNanos() + work + random.between(0, LAG_NANOS);
             freeAt = simThreads.size() == 1 ? Math.max(freeAt, at) : at;
             SimThread simThread = random.pick(simThreads);
-            process.context().clock.at(freeAt, () -> simThread.post(task));
+            process.context().clock.at(freeAt, () -> {
+                due.add(task);
+                if (due.size() == 1) {
+                    runDue(simThread, 0);
+                }
+            });
             return true;
+        }
+
+        /** A task that waits for the disk holds up those behind it. */
+        private void runDue(SimThread simThread, long waitedNanos) {
+            while (!due.isEmpty() && process.runs()) {
+                boolean isSnapshot = due.element().getClass().getName().contains(".LogCompactor");
+                if ((storage || isSnapshot) && !disk.completes(isSnapshot, waitedNanos)) {
+                    process.context().clock.after(POLL_NANOS, () -> runDue(simThread, waitedNanos + POLL_NANOS));
+                    return;
+                }
+                simThread.post(due.remove());
+            }
         }
 
         @Override

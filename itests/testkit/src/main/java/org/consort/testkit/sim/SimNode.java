@@ -171,7 +171,10 @@ final class SimNode {
                             || group.stateDetail().contains("must not be copied"))
                     && sim.disk(process.name()).isDamaged()) {
                 sim.operatorWipes(this);
-            } else if (out && !leaving && !sim.application().mayStop(group.stateDetail())) {
+            } else if (out
+                    && !leaving
+                    && !LogConflicts.wasStoppedByForce(this)
+                    && !sim.application().mayStop(group.stateDetail())) {
                 // An incarnation that ends like this has failed: whatever the cause, the others must not hide it.
                 sim.fail(known + " is out of the group permanently: " + group.stateDetail());
             }

@@ -34,7 +34,6 @@ final class SimProcess {
     private boolean isClosingTransport;
     private long clockLeadNanos;
     private long sends;
-    private long diskNanos;
     private long lastSend = Long.MAX_VALUE;
     private Consumer<Boolean> lastSendAction = before -> {};
     private boolean lastSendBefore;
@@ -110,15 +109,6 @@ final class SimProcess {
         return simThread;
     }
 
-    /** How long the disk takes for each operation, in addition to what any thread does. */
-    long diskNanos() {
-        return diskNanos;
-    }
-
-    void slowDisk(long nanos) {
-        diskNanos = nanos;
-    }
-
     void pause(long nanos) {
         simThreads.forEach(simThread -> simThread.pause(nanos));
     }
@@ -128,7 +118,6 @@ final class SimProcess {
     }
 
     void restoreSpeed() {
-        diskNanos = 0;
         simThreads.forEach(SimThread::restoreSpeed);
     }
 

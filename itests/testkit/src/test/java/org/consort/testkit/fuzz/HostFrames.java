@@ -7,8 +7,8 @@ import org.consort.host.wire.ForceFrame;
 import org.consort.host.wire.Heartbeat;
 import org.consort.host.wire.JoinRequest;
 import org.consort.host.wire.JoinResponse;
+import org.consort.host.wire.LogAnnouncement;
 import org.consort.host.wire.ModuleVersion;
-import org.consort.host.wire.RecoveryAnnouncement;
 import org.consort.host.wire.StackEntry;
 import org.consort.host.wire.ViewCodec;
 import org.consort.spi.ByteReader;
@@ -23,7 +23,7 @@ public final class HostFrames {
             bytes -> Heartbeat.read(ByteReader.of(bytes)),
             bytes -> StackEntry.read(ByteReader.of(bytes)),
             bytes -> ForceFrame.read(ByteReader.of(bytes)),
-            bytes -> RecoveryAnnouncement.read(ByteReader.of(bytes)),
+            bytes -> LogAnnouncement.read(ByteReader.of(bytes)),
             bytes -> ViewCodec.readView(ByteReader.of(bytes)),
             bytes -> ModuleVersion.parse(new String(bytes, StandardCharsets.UTF_8)));
 

@@ -3,9 +3,11 @@ package org.consort.host.backup;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import org.consort.Delivery;
+import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.log.GroupSnapshot;
@@ -54,6 +56,7 @@ public final class OfflineLog {
             files.replay(machine::recovered);
             machine.resume(
                     new EpochStart(head.epoch(), head.view(), head.lastIndex() + 1, List.of(), false, VoterSet.NONE),
+                    new Member(0, self, Map.of(), Map.of()),
                     0);
         } catch (MalformedException e) {
             throw new IOException(
@@ -65,7 +68,6 @@ public final class OfflineLog {
         tail.addAll(machine.salvage().entries());
         tail.removeIf(entry -> entry instanceof UndeliveredTail.Ordered ordered
                 && ordered.block().level() != Delivery.ATOMIC);
-        machine.deliverCommitted();
         // The machine stays open, because the tail borrows its slabs. They are on the heap.
         return new SavedState(
                 owner.group(),
@@ -125,9 +127,6 @@ public final class OfflineLog {
 
         @Override
         public void store(Frame record) {}
-
-        @Override
-        public void resumed(View view) {}
 
         @Override
         public void excluded(String why) {}

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.Group.Condition;
 import org.consort.Group.State;
@@ -263,16 +264,17 @@ public final class GroupStatus {
         callbacks.execute(() -> listeners.view(next));
     }
 
-    /** This node is not active, for this reason. */
-    public void state(State state, String why) {
-        state(protocolFailure
-                .map(ProtocolFailure::message)
-                .map(failure -> new Status(
-                        state,
-                        List.of(
-                                new Condition(Condition.Kind.UNAVAILABLE, failure + "; " + why),
-                                new Condition(Condition.Kind.PROTOCOL_FAILED, failure))))
-                .orElse(new Status(state, why)));
+    /** This node is not active, for this reason. Conditions without a message are left out. */
+    public void state(State state, String why, Condition... more) {
+        String failure = protocolFailure.map(ProtocolFailure::message).orElse("");
+        Stream<Condition> first = Stream.of(
+                new Condition(Condition.Kind.UNAVAILABLE, failure.isEmpty() ? why : failure + "; " + why),
+                new Condition(Condition.Kind.PROTOCOL_FAILED, failure));
+        state(
+                state,
+                Stream.concat(first, Stream.of(more))
+                        .filter(condition -> !condition.message().isEmpty())
+                        .toList());
     }
 
     /** @param conditions the most urgent one first */

@@ -15,7 +15,7 @@ public interface MembershipListener {
         FOUNDED,
         /** A member admitted it. */
         ADMITTED,
-        /** It recovered the group from its log on disk. */
+        /** It has restarted from its log on disk. */
         RECOVERED,
         /** It continues alone with the state that an earlier incarnation had retained. */
         RETAINED

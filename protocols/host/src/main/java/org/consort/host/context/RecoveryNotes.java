@@ -6,9 +6,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.consort.View;
 import org.consort.host.policy.Unheard.Doubt;
@@ -26,18 +24,11 @@ public final class RecoveryNotes {
     private long latestIncarnation;
     private long lastLine;
     private volatile boolean hasBackup;
-    private final Set<Doubt> doubts = ConcurrentHashMap.newKeySet();
+    private volatile boolean isLastViewLost;
     private volatile Set<String> others = Set.of();
 
-    private volatile String refusal = "";
-    private volatile Optional<LogExtent> ignoredLog = Optional.empty();
-    private volatile Optional<LogExtent> taken = Optional.empty();
-    private volatile Further further = new Further(Long.MIN_VALUE, "");
-
-    /**
-     * The transport of the members whose log continues beyond this node's log, and the last epoch in this node's log.
-     */
-    private record Further(long epoch, String transport) {}
+    private volatile boolean isRedirected;
+    private volatile boolean isDistrusted;
 
     /** The next incarnation has to be greater than this one, whatever the clock says. */
     public void noteIncarnation(long incarnation) {
@@ -116,50 +107,34 @@ public final class RecoveryNotes {
         return others;
     }
 
-    /** Records whether this node's files give reason for a doubt. Any thread. */
-    public void doubt(Doubt doubt, boolean applies) {
-        if (applies) {
-            doubts.add(doubt);
-        } else {
-            doubts.remove(doubt);
-        }
+    /** Records whether this node has forgotten who may have the group's state. */
+    public void lastViewLost(boolean so) {
+        isLastViewLost = so;
     }
 
     public Set<Doubt> doubts() {
-        return Set.copyOf(doubts);
+        return isLastViewLost ? Set.of(Doubt.LAST_VIEW_LOST) : Set.of();
     }
 
-    /**
-     * A member refuses to admit this node, while this node has a log and is looking for other nodes that have it. The
-     * operator needs to know both facts.
-     */
-    public void refused(String why) {
-        refusal = why;
+    /** Records whether this node's log should be replaced with a member's state, for example because a model has ejected it. */
+    public void distrust(boolean so) {
+        isDistrusted = so;
     }
 
-    /** The last refusal; empty if there was none. */
-    public String refusal() {
-        return refusal;
+    public boolean isDistrusted() {
+        return isDistrusted;
     }
 
-    /** The next incarnation joins a running group and ignores this node's log, which is of this line. */
-    public void ignoreLog(LogExtent log) {
-        ignoredLog = Optional.of(log);
+    /** The next incarnation looks for the group on another transport, whichever one its log names. */
+    public void redirected() {
+        isRedirected = true;
     }
 
-    /** The log that this incarnation has to ignore when it joins. The call clears it. */
-    public Optional<LogExtent> takeIgnoredLog() {
-        taken = ignoredLog;
-        ignoredLog = Optional.empty();
-        return taken;
-    }
-
-    /**
-     * The current incarnation ends only to look for the group over another transport. So the result of {@link
-     * #takeIgnoredLog} applies to the next incarnation, too.
-     */
-    public void keepForRedirect() {
-        ignoredLog = taken;
+    /** Whether {@link #redirected} was called since the last call of this. */
+    public boolean takeRedirected() {
+        boolean was = isRedirected;
+        isRedirected = false;
+        return was;
     }
 
     /** Whether the next incarnation may look for the group on this network path: if none has done so for a while. Notes that it does. */
@@ -170,18 +145,5 @@ public final class RecoveryNotes {
         }
         tried.put(path, nowNanos);
         return true;
-    }
-
-    /** The group's log continues over this transport after the end of this node's log, which is in this epoch or an earlier one. */
-    public void continuesOn(long epoch, String transport) {
-        further = new Further(epoch, transport);
-    }
-
-    /**
-     * Whether a node whose own log ends with this epoch has to look for the group on this transport, whatever transport that epoch ran on.
-     */
-    public boolean isRedirectedTo(long epoch, String transport) {
-        Further known = further;
-        return epoch <= known.epoch() && transport.equals(known.transport());
     }
 }

@@ -254,7 +254,8 @@ public final class Seeds {
         Map<String, StateCopy> copies = new HashMap<>();
         for (Seed seed : all.values()) {
             // A node that refuses this one may have the group, even if it has not said so.
-            StateCopy copy = seed.status == Status.TURNED_AWAY ? StateCopy.log(0) : seed.copy;
+            StateCopy copy =
+                    seed.status == Status.TURNED_AWAY ? new StateCopy(StateCopy.Kind.LOG, true, 0, 0, 0) : seed.copy;
             String name = seed.id
                     .map(MemberId::name)
                     .filter(other -> !other.equals(self))

@@ -32,6 +32,12 @@ public interface EpochListener {
     /** See {@link ProtocolContext#voters}. */
     default void votersChanged(VoterSet before, VoterSet now) {}
 
+    /** See {@link ProtocolContext#termBegins}. */
+    default void termBegins(long term) {}
+
+    /** See {@link ProtocolContext#needsSnapshot}. */
+    default void needsSnapshot(MemberId from) {}
+
     /** This member was excluded from the group. */
     void excluded(String why);
 

@@ -11,6 +11,8 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.modules.GuardedProtocol;
@@ -44,8 +46,8 @@ public final class Epochs {
     private final class Epoch implements ProtocolContext {
         final long number;
         final List<Block> deliveredTooLate = new ArrayList<>();
-        final int ownOrdinal;
         final ResolvedStack stack;
+        int ownOrdinal;
         boolean ended;
 
         @Nullable
@@ -105,6 +107,7 @@ public final class Epochs {
         @Override
         public void install(View view) {
             if (!ended) {
+                ownOrdinal = ordinalIn(view);
                 listener.installed(view);
             }
         }
@@ -113,6 +116,20 @@ public final class Epochs {
         public void voters(VoterSet reported) {
             if (!ended) {
                 setVoters(reported);
+            }
+        }
+
+        @Override
+        public void termBegins(long term) {
+            if (!ended) {
+                listener.termBegins(term);
+            }
+        }
+
+        @Override
+        public void needsSnapshot(MemberId from) {
+            if (!ended) {
+                listener.needsSnapshot(from);
             }
         }
 
@@ -215,6 +232,7 @@ public final class Epochs {
     private long prepareDeadlineNanos;
     private long firstIndex;
     private VoterSet voters = VoterSet.NONE;
+    private List<Member> replicas = List.of();
 
     public Epochs(MemberId self, EpochListener listener, ProtocolGuard guard) {
         this.self = self;
@@ -244,6 +262,36 @@ public final class Epochs {
         start(first, epochStart, false, nowNanos);
     }
 
+    /**
+     * Starts the machine of a node that has a log, and is not a member yet.
+     *
+     * @param open passes the records to the machine, and returns its log
+     */
+    public void restart(
+            ResolvedStack stack, EpochStart start, Member process, Function<Protocol, EpochLog> open, long nowNanos) {
+        Epoch made = newEpoch(stack, start.epoch(), start.view());
+        made.create();
+        made.epochLog = open.apply(made.machine());
+        current = made;
+        made.machine().resume(start, process, nowNanos);
+        reportReplicas(made, nowNanos);
+    }
+
+    /** See {@link Protocol#replicas}. */
+    public void replicas(List<Member> present, long nowNanos) {
+        if (!present.equals(replicas)) {
+            replicas = present;
+            retired.forEach(old -> reportReplicas(old, nowNanos));
+            reportReplicas(current, nowNanos);
+        }
+    }
+
+    private void reportReplicas(@Nullable Epoch to, long nowNanos) {
+        if (current != null && to != null && to.epochLog != null) {
+            to.machine().replicas(replicas, nowNanos);
+        }
+    }
+
     /** The index of this member's first view. */
     public long firstIndex() {
         return firstIndex;
@@ -259,6 +307,7 @@ public final class Epochs {
             setVoters(VoterSet.NONE);
         }
         epoch.machine().start(epochStart, nowNanos);
+        reportReplicas(epoch, nowNanos);
     }
 
     private Epoch newEpoch(ResolvedStack stack, long number, View view) {

@@ -14,15 +14,19 @@ import org.consort.host.membership.PeerSummary;
 import org.consort.host.policy.RecoveryPolicy;
 import org.consort.host.state.GroupState;
 import org.consort.host.wire.JoinRequest;
+import org.consort.host.wire.LogAnnouncement;
 import org.consort.host.wire.ModuleVersion;
+import org.consort.host.wire.StateCopy;
 import org.consort.spi.protocol.ProtocolFactory;
 
 /**
  * The rules by which a member admits a joiner. {@link #refusal} says whether a node may join at all, and {@link #delay} whether it may do
- * so now. The joiner shows the reason to its operator, and asks again. The rules do not apply to a node that founds the group, or that
- * recovers it from disk. Group's thread.
+ * so now. The joiner shows the reason to its operator, and asks again. The rules do not apply to a node that founds the group. Group's thread.
  */
 public final class AdmissionPolicy implements MembershipListener {
+
+    private static final String TOO_SMALL =
+            "the joiner's heap is too small for the group's state: raise -Xmx to what the members have, and start the node again";
 
     private final MemberContext context;
     private final GroupState state;
@@ -40,7 +44,8 @@ public final class AdmissionPolicy implements MembershipListener {
 
     /** Why this node may not join until an operator changes something; empty if it may. */
     Optional<String> refusal(JoinRequest request, View view) {
-        Optional<String> lacking = otherLog(request).or(() -> moduleMismatch(request));
+        Optional<String> lacking =
+                otherLog(request).or(() -> moduleMismatch(request.protocols(), request.abstractions()));
         if (lacking.isPresent()) {
             return lacking;
         }
@@ -52,6 +57,15 @@ public final class AdmissionPolicy implements MembershipListener {
                     + ": give each node a unique name");
         }
         return refusedByGroup(request.joiner(), view);
+    }
+
+    /** The same for a node that restarts from its log. A blocked group may need its vote, whatever its size. */
+    public Optional<String> refusal(LogAnnouncement node) {
+        boolean isDispensable = state.describe().kind() == StateCopy.Kind.ACTIVE
+                && !state.view().contains(node.sender().id());
+        return isDispensable && context.memory().isTooSmall(node.sender())
+                ? Optional.of(TOO_SMALL)
+                : moduleMismatch(node.protocols(), node.abstractions());
     }
 
     /** Why a node that may join has to wait; empty if it need not. */
@@ -91,18 +105,18 @@ public final class AdmissionPolicy implements MembershipListener {
     }
 
     /** What the joiner needs, but does not have, or has only in a version that the group does not understand. */
-    private Optional<String> moduleMismatch(JoinRequest request) {
+    private Optional<String> moduleMismatch(List<String> protocols, List<String> abstractions) {
         ProtocolFactory protocol = state.stack().factory();
-        Optional<ModuleVersion> joiners = ModuleVersion.find(protocol.type(), request.protocols());
+        Optional<ModuleVersion> joiners = ModuleVersion.find(protocol.type(), protocols);
         if (joiners.isEmpty()) {
-            return Optional.of("the group runs on protocol '" + protocol.type() + "'; the joiner has "
-                    + request.protocols() + ": install it there");
+            return Optional.of("the group runs on protocol '" + protocol.type() + "'; the joiner has " + protocols
+                    + ": install it there");
         }
         Optional<String> clash = joiners.get().mismatch("the joiner's protocol", protocol.wire());
         if (clash.isPresent()) {
             return clash;
         }
-        return state.levels().refusal(ModuleVersion.byName(request.abstractions()));
+        return state.levels().refusal(ModuleVersion.byName(abstractions));
     }
 
     private boolean isAlive(Member holder, JoinRequest request) {
@@ -117,8 +131,7 @@ public final class AdmissionPolicy implements MembershipListener {
     /** Why the group can't work with the joiner in the view; empty if it can. The answer may change during a transfer. */
     Optional<String> refusedByGroup(Member joiner, View view) {
         if (context.memory().isTooSmall(joiner)) {
-            return Optional.of("the joiner's heap is too small for the group's state: raise -Xmx to what the members"
-                    + " have, and start the node again");
+            return Optional.of(TOO_SMALL);
         }
         List<Member> members = new ArrayList<>(view.members());
         members.removeIf(member -> member.name().equals(joiner.name()));

@@ -43,7 +43,6 @@ import org.consort.host.wire.Heartbeat;
 import org.consort.host.wire.JoinRequest;
 import org.consort.host.wire.JoinResponse;
 import org.consort.host.wire.StateCopy;
-import org.consort.host.wire.ViewCodec;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.transport.ChannelHandler;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +81,7 @@ public final class Joiner {
     private @Nullable StateReceiver receiver;
     private Optional<String> denied = Optional.empty();
     private int stalls;
+    private boolean isCatchingUp;
 
     public Joiner(
             MemberContext context,
@@ -117,6 +117,9 @@ public final class Joiner {
         if (coming != null) {
             coming.tick(nowNanos);
         } else if (!isRestoring()) {
+            if (recovery.hasLog()) {
+                state.memberAddresses().forEach(search::addCandidate);
+            }
             search.tick(nowNanos);
             askNext(nowNanos);
             endRound(nowNanos);
@@ -179,10 +182,6 @@ public final class Joiner {
             return;
         }
         search.learnFrom(response);
-        recovery.onOtherCopy(from, response.copy());
-        if (response.verdict() != JoinResponse.Verdict.REFUSED) {
-            context.notes().refused("");
-        }
         switch (response.verdict()) {
             case NOT_IN -> {
                 seed.get().update(Status.NOT_IN, from + " is not in the group either");
@@ -193,10 +192,7 @@ public final class Joiner {
                 seed.get().update(Status.TURNED_AWAY, "wait: " + response.why());
                 seed.get().round = response.number();
             }
-            case REFUSED -> {
-                seed.get().refuse("refused: " + response.why());
-                context.notes().refused("the group refuses this node: " + response.why());
-            }
+            case REFUSED -> seed.get().refuse("refused: " + response.why());
             case RENEW -> {
                 context.notes().noteIncarnation(response.number());
                 context.finish(End.RENEWED, response.why());
@@ -215,7 +211,11 @@ public final class Joiner {
         retainedRestart.refuseForce(by + " is in the group, and is admitting this node");
         if (context.notes().hasBackup() && !recovery.hasLog()) {
             backup.refuseToJoin(by);
-        } else if (!recovery.yieldToRunningGroup()) {
+        } else {
+            if (recovery.hasLog()) {
+                // The group has changed to a stack in memory.
+                recovery.beginTransfer();
+            }
             state.missing().learn(response.others());
             receiver = new StateReceiver(context, state, models, peers, this, by);
             context.explain(by + " is admitting this node; waiting for the group's state");
@@ -235,34 +235,31 @@ public final class Joiner {
                     Status.TURNED_AWAY,
                     "refused: " + response.why() + ", which this node does not have: configure one with that name");
         } else {
-            if (recovery.hasLog()) {
-                context.notes().continuesOn(state.epoch(), response.transport());
-            }
             redirect.to(response.transport(), response.why());
         }
     }
 
     // ---- 3. transfer
 
-    /** The group is being recovered, and this node's log ends before that of another one begins: fetches that node's state. */
+    /** This node's log is too old: fetches another node's state. */
     public void catchUp(MemberId from, long nowNanos) {
-        ByteWriter body = new ByteWriter();
-        ViewCodec.write(body, context.introduction());
-        if (peers.send(from, FrameKind.CATCH_UP, body, nowNanos)) {
-            recovery.beginCatchUp();
+        if (peers.send(from, FrameKind.CATCH_UP, new ByteWriter(), nowNanos)) {
+            isCatchingUp = true;
+            recovery.beginTransfer();
             receiver = new StateReceiver(context, state, models, peers, this, from);
-            context.explain("this node's log is too old to recover the group; waiting for the state of " + from);
+            context.explain("this node's log is too old; waiting for the state of " + from);
         }
     }
 
     boolean isCatchingUp() {
-        return recovery.isCatchingUp();
+        return isCatchingUp;
     }
 
     /** See {@link GroupRecovery#caughtUp}. */
     void caughtUp(byte[] checkpoint) {
         close();
         search.restart(context.now());
+        isCatchingUp = false;
         recovery.caughtUp(checkpoint);
     }
 
@@ -278,10 +275,7 @@ public final class Joiner {
 
     /** The models are restored from the snapshot: takes over the rest of it. Returns the reason if this node can't. */
     Optional<String> adopt(GroupSnapshot.Head head) {
-        return recovery.onJoining(head.view().line())
-                .refusal()
-                .or(() -> state.adopt(head))
-                .or(() -> isCatchingUp() ? Optional.empty() : state.otherTransport());
+        return state.adopt(head).or(recovery::refusal).or(state::otherTransport);
     }
 
     /**
@@ -292,8 +286,7 @@ public final class Joiner {
     Optional<String> resume(LocalSnapshot own, int restored) {
         GroupSnapshot.Head head = own.head();
         // Once a part is handed over, only the state machines have it. So nothing may keep them from starting.
-        if (recovery.onJoining(head.view().line()).refusal().isPresent()
-                || state.stackOf(head.stack()).isEmpty()) {
+        if (state.stackOf(head.stack()).isEmpty()) {
             state.retained().requireFullTransfer();
         }
         if (!state.retained().resumable().equals(Optional.of(own)) || !own.handOver(state.machines(), restored)) {
@@ -328,8 +321,6 @@ public final class Joiner {
      * @param early frames of the protocol that arrived before the view
      */
     void admitted(View view, EarlyFrames early) {
-        context.group().exclusions().recordReturn(context.self().name(), context.now());
-        recovery.archiveIfSuperseded(view.line());
         membership.join(view, early);
         close();
     }
@@ -393,6 +384,10 @@ public final class Joiner {
     private void keepSearching(Decision decision, long nowNanos) {
         search.pause(nowNanos);
         search.seeds().misconfiguration().ifPresent(why -> context.status().misconfigured(why, nowNanos));
+        if (recovery.hasLog()) {
+            recovery.refused(search.seeds().misconfiguration().orElse(""));
+            return;
+        }
         tryOtherLevel();
         String why = decision.why();
         if (why.isEmpty() && decision.action() == Action.WAIT) {
@@ -407,9 +402,7 @@ public final class Joiner {
         if (retainedRestart.dueForce().isPresent()) {
             retainedRestart.refuseForce(why);
         }
-        if (!recovery.hasLog()) {
-            context.explain(search.seeds().explain(why));
-        }
+        context.explain(search.seeds().explain(why));
     }
 
     /**
@@ -420,7 +413,6 @@ public final class Joiner {
         Optional<String> next = context.security().nextAfter(state.mainPath().transport);
         if (denied.isPresent()
                 && next.isPresent()
-                && !recovery.hasLog()
                 && context.notes()
                         .mayTry(
                                 next.get(),
@@ -442,9 +434,7 @@ public final class Joiner {
         List<String> addresses = search.onJoinRequest(request.joiner());
         StateCopy own = recovery.describe();
         if (recovery.isReading() || crashReports.isReading() || recovery.hasLog()) {
-            String why = recovery.hasLog()
-                    ? "this node has the group's log and is recovering the group: "
-                    : "this node is reading its files: ";
+            String why = recovery.hasLog() ? "" : "this node is reading its files: ";
             return new JoinResponse(
                     JoinResponse.Verdict.WAIT, why + context.status().stateDetail(), "", addresses, 0, List.of(), own);
         }

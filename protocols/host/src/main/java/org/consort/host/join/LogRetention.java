@@ -24,7 +24,7 @@ import org.consort.spi.protocol.Block;
 
 /**
  * Decides how much of the {@link RecentLog} this member keeps, and which joiners may continue from it. It keeps the entries that another
- * member, or one that was removed recently, is not known to have applied. See {@code docs/internals/adr/0047-incremental-rejoin.md}. Group's thread.
+ * member, or one that was removed recently, is not known to have applied. In a durable group, the protocol keeps them. See {@code docs/internals/adr/0047-incremental-rejoin.md}. Group's thread.
  */
 public final class LogRetention implements MembershipListener {
 
@@ -33,7 +33,6 @@ public final class LogRetention implements MembershipListener {
 
     private static final int ABSENT_LIMIT = 64;
     private static final long REPORT_BYTES = 1L << 22;
-    private static final long MARGIN_BYTES = 1L << 24;
 
     /** What is known about another node. */
     private static final class Replica {
@@ -95,8 +94,7 @@ public final class LogRetention implements MembershipListener {
         }
         // A burst that began before a member was removed may still end in time for it.
         boolean isAnyAbsent = replicas.size() >= state.view().size();
-        // A durable group needs its margin even if nothing is written after the burst.
-        if (bursts.overflows(block.length(), context.now()) && !isAnyAbsent && !state.isDurable()) {
+        if (bursts.overflows(block.length(), context.now()) && !isAnyAbsent) {
             restart();
         } else {
             unreportedBytes += block.length();
@@ -128,7 +126,7 @@ public final class LogRetention implements MembershipListener {
     @Override
     public void epochBegan(View view, Cause cause) {
         epochIndex = state.lastIndex();
-        replicas.keySet().removeIf(name -> view.member(name).isEmpty());
+        replicas.keySet().removeIf(name -> view.member(name).isEmpty() || state.isDurable());
         restart();
         addMembers(view);
     }
@@ -139,7 +137,7 @@ public final class LogRetention implements MembershipListener {
 
     private void addMembers(View view) {
         for (Member member : view.members()) {
-            if (!member.id().equals(context.self())) {
+            if (!member.id().equals(context.self()) && !state.isDurable()) {
                 // A node that has rejoined may not have applied this view yet, so it keeps its index.
                 Replica replica = replicas.computeIfAbsent(member.name(), name -> new Replica(view.index()));
                 replica.isEjected &= replica.removedIndex == 0;
@@ -182,13 +180,8 @@ public final class LogRetention implements MembershipListener {
         for (Replica replica : replicas.values()) {
             applied = Math.min(applied, replica.index);
         }
-        log.trim(applied, replicas.isEmpty() ? 0 : marginBytes());
+        log.trim(applied);
         heldBytes = log.heldBytes();
-    }
-
-    /** After a restart, a node knows less to be committed than it had applied and reported before. */
-    private long marginBytes() {
-        return state.isDurable() ? Math.min(MARGIN_BYTES, limitBytes() / 4) : 0;
     }
 
     private boolean isGivenUp(String name, Replica replica, long nowNanos) {
@@ -199,7 +192,7 @@ public final class LogRetention implements MembershipListener {
         if (state.missing().names().contains(name)) {
             replica.expectedUntilNanos = nowNanos + context.settings().timing().suspicionNanos();
         }
-        boolean mayHaveState = state.isDurable() || replica.retains || nowNanos < replica.expectedUntilNanos;
+        boolean mayHaveState = replica.retains || nowNanos < replica.expectedUntilNanos;
         return !mayHaveState
                 || replica.isEjected
                 || log.firstIndex() > replica.removedIndex
@@ -237,8 +230,8 @@ public final class LogRetention implements MembershipListener {
         }
         // At the first index of an epoch, a node may have applied the decision, but failed to adopt the new stack.
         if (position.epoch() != state.epoch() || position.index() <= epochIndex) {
-            return Optional.of("its state is from epoch " + position.epoch()
-                    + ", and the group has changed its stack or recovered since");
+            return Optional.of(
+                    "its state is from epoch " + position.epoch() + ", and the group has changed its stack since");
         }
         if (position.index() < log.firstIndex() || replica == null || replica.isEjected) {
             return Optional.of("its state ends at entry " + position.index() + ", and this member has not kept the"

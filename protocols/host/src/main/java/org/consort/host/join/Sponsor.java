@@ -16,8 +16,8 @@ import org.consort.host.membership.CrashReports;
 import org.consort.host.membership.PeerLinks;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.network.NetworkPath;
-import org.consort.host.recovery.GroupRecovery;
 import org.consort.host.recovery.RemainingCopies;
+import org.consort.host.recovery.Replicas;
 import org.consort.host.state.GroupState;
 import org.consort.host.transfer.Credit;
 import org.consort.host.transfer.JoinThrottle;
@@ -26,6 +26,7 @@ import org.consort.host.wire.Heartbeat;
 import org.consort.host.wire.JoinRequest;
 import org.consort.host.wire.JoinResponse;
 import org.consort.host.wire.JoinResponse.Verdict;
+import org.consort.host.wire.LogAnnouncement;
 import org.consort.host.wire.LogPosition;
 import org.consort.host.wire.ViewCodec;
 import org.consort.spi.ByteReader;
@@ -54,7 +55,7 @@ public final class Sponsor implements MembershipListener {
     private final LogRetention retention;
     private final AdmissionPolicy admission;
     private final Joiner joiner;
-    private final GroupRecovery recovery;
+    private final Replicas replicas;
     private final CrashReports crashReports;
     private final RemainingCopies remainingCopies;
 
@@ -76,7 +77,7 @@ public final class Sponsor implements MembershipListener {
             LogRetention retention,
             AdmissionPolicy admission,
             Joiner joiner,
-            GroupRecovery recovery,
+            Replicas replicas,
             CrashReports crashReports,
             RemainingCopies remainingCopies) {
         this.context = context;
@@ -85,7 +86,7 @@ public final class Sponsor implements MembershipListener {
         this.retention = retention;
         this.admission = admission;
         this.joiner = joiner;
-        this.recovery = recovery;
+        this.replicas = replicas;
         this.crashReports = crashReports;
         this.remainingCopies = remainingCopies;
         HostSettings.Timing timing = context.settings().timing();
@@ -96,7 +97,7 @@ public final class Sponsor implements MembershipListener {
     public void linked(MemberId to, long nowNanos) {
         JoinRequest request = unanswered.remove(to);
         if (request != null) {
-            onJoinRequest(to, peers.pathTo(to), request, nowNanos);
+            answer(to, peers.pathTo(to), request, nowNanos);
         }
     }
 
@@ -105,8 +106,18 @@ public final class Sponsor implements MembershipListener {
         if (!request.joiner().id().equals(from)) {
             throw new MalformedException(from + " asks for " + request.joiner().id());
         }
-        peers.lease(from, path, request.address(), nowNanos + leaseNanos);
+        // A replica keeps the link that its protocol uses.
+        if (replicas.find(from).isEmpty()) {
+            peers.lease(from, path, request.address(), nowNanos + leaseNanos);
+        }
+        answer(from, path, request, nowNanos);
+    }
+
+    private void answer(MemberId from, NetworkPath path, JoinRequest request, long nowNanos) {
         remainingCopies.asked(request, nowNanos);
+        if (transfers.containsKey(from) && transfers.get(from).isCatchUp) {
+            end(from);
+        }
         JoinResponse response = isElsewhere(request, path) ? redirectResponse() : response(request, nowNanos);
         boolean sent = peers.send(from, FrameKind.JOIN_RESPONSE, response.write(new ByteWriter()), nowNanos);
         if (!sent && unanswered.size() < UNANSWERED_LIMIT) {
@@ -124,6 +135,7 @@ public final class Sponsor implements MembershipListener {
         // repeat this forever.
         return context.phase() == Phase.MEMBER
                 && admission.otherLog(request).isEmpty()
+                && (!request.copy().isDurable() || request.copy().epoch() < state.epoch())
                 && (path != state.mainPath() || !request.joiner().addresses().containsKey(path.transport));
     }
 
@@ -137,11 +149,11 @@ public final class Sponsor implements MembershipListener {
         }
         MemberId id = request.joiner().id();
         View view = state.view();
-        if (view.contains(id) && recovery.isServing()) {
-            return respond(
-                    Verdict.WAIT,
-                    "the group was recovered with this node as a member, and continues as soon as the node has"
-                            + " noticed");
+        if (request.copy().isDurable()
+                && (state.isDurable()
+                        || request.copy().line() == view.line()
+                                && request.copy().epoch() > state.epoch())) {
+            return respond(Verdict.WAIT, "a node with a log enters the view through its protocol");
         }
         if (view.contains(id)) {
             return renew("this incarnation was already admitted, but missed its admission", id);
@@ -197,7 +209,6 @@ public final class Sponsor implements MembershipListener {
         MemberId id = request.joiner().id();
         StateSender present = transfers.get(id);
         if (present != null
-                && !present.isCatchUp
                 && present.stream.confirmed() == 0
                 && !present.stream.isBroken()
                 && present.canServe(request.position())) {
@@ -223,18 +234,29 @@ public final class Sponsor implements MembershipListener {
         return outgoing;
     }
 
-    /** A node that recovers the group with this one asks for a snapshot. If there is no transfer, its first credit tells it so. */
-    public void onCatchUp(MemberId from, Member who, long nowNanos) {
-        if (!who.id().equals(from)) {
-            throw new MalformedException(from + " asks for " + who.id());
-        }
+    /** A node whose log is too old asks for a snapshot. If there is no transfer, its first credit tells it so. */
+    public void onCatchUp(MemberId from, long nowNanos) {
         end(from);
-        recovery.recoveredLog().filter(log -> transfers.size() < TRANSFER_LIMIT).ifPresent(log -> {
-            StateSender outgoing = newTransfer(who, nowNanos);
-            outgoing.isCatchUp = true;
-            outgoing.stream.appendCheckpoint(log.checkpointRecord());
-            begin(outgoing, LogPosition.NONE);
-        });
+        replicas.find(from)
+                .filter(who -> canCatchUp() && transfers.size() < TRANSFER_LIMIT)
+                .ifPresent(who -> {
+                    StateSender outgoing = newTransfer(who, nowNanos);
+                    outgoing.isCatchUp = true;
+                    begin(outgoing, LogPosition.NONE);
+                });
+    }
+
+    private boolean canCatchUp() {
+        return replicas.activity() == LogAnnouncement.Activity.READY;
+    }
+
+    /** Once the receiver follows the log closely, its protocol takes over. */
+    private void completeCatchUp(StateSender outgoing, long nowNanos) {
+        if (!canCatchUp()) {
+            end(outgoing.joiner.id());
+        } else if (outgoing.hasCaughtUp(nowNanos)) {
+            state.protocol().snapshotRecord().ifPresent(outgoing::complete);
+        }
     }
 
     /** Sends the entries after the joiner's position if that is possible, and otherwise the whole state. */
@@ -267,15 +289,15 @@ public final class Sponsor implements MembershipListener {
         if (outgoing != null && outgoing.transfer == transfer) {
             outgoing.credit(credit, nowNanos);
             if (outgoing.isCatchUp) {
-                if (outgoing.stream.isWritten() && outgoing.stream.confirmed() == outgoing.stream.end()) {
-                    end(from);
+                if (!outgoing.isComplete) {
+                    completeCatchUp(outgoing, nowNanos);
                 }
             } else if (!outgoing.isRecorded && outgoing.hasSentState()) {
                 outgoing.isRecorded = true;
                 // If this member fails now, the joiner may be the only one that has the state.
                 crashReports.recordJoiner(outgoing.joiner);
             }
-            if (outgoing.admitted && outgoing.stream.processed() == outgoing.stream.end()) {
+            if (outgoing.isComplete && outgoing.stream.processed() == outgoing.stream.end()) {
                 arrived(from);
             }
         }
@@ -359,6 +381,10 @@ public final class Sponsor implements MembershipListener {
         }
     }
 
+    public void termBegins(long term) {
+        transfers.values().forEach(outgoing -> outgoing.termBegins(term));
+    }
+
     @Override
     public void viewInstalled(View view, View before, List<String> lost) {
         if (!transfers.isEmpty()) {
@@ -412,10 +438,12 @@ public final class Sponsor implements MembershipListener {
             boolean gone = peers.isGone(id) || nowNanos - outgoing.heardNanos > leaseNanos;
             if (gone
                     || outgoing.stream.isBroken()
-                    || outgoing.admitted && !state.view().contains(id)) {
+                    || outgoing.isComplete
+                            && !outgoing.isCatchUp
+                            && !state.view().contains(id)) {
                 LOG.info("group={} joiner={} transfer={}", context.name(), id, gone ? "given-up" : "broken");
                 countRestart(id, outgoing);
-                if (!outgoing.admitted && !outgoing.isCatchUp && !state.view().contains(id)) {
+                if (!outgoing.isComplete && !outgoing.isCatchUp && !state.view().contains(id)) {
                     crashReports.forget(id);
                 }
                 end(id);
@@ -428,7 +456,7 @@ public final class Sponsor implements MembershipListener {
     /** How many bytes per second each member may write, so that all joiners catch up. Called once for each tick. */
     public long writeLimit(long nowNanos) {
         return transfers.values().stream()
-                .filter(outgoing -> !outgoing.isCatchUp)
+                .filter(outgoing -> !outgoing.isCatchUp || !outgoing.isComplete)
                 .mapToLong(outgoing -> outgoing.writeLimit(nowNanos))
                 .min()
                 .orElse(JoinThrottle.UNLIMITED);

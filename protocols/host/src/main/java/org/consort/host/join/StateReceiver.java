@@ -91,7 +91,6 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     private boolean closed;
     private boolean hasSentReady;
     private boolean isWakeUpQueued;
-    private long readySinceNanos = Long.MAX_VALUE;
 
     StateReceiver(
             MemberContext context,
@@ -305,7 +304,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
      * node is a member. But the group does not wait for a joiner that it may have admitted already.
      */
     private boolean waitsForCallbacks() {
-        return !hasSentReady && !joiner.isCatchingUp() && callbacks.lag();
+        return !hasSentReady && callbacks.lag();
     }
 
     private void callbacksDone() {
@@ -334,13 +333,17 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             byte[] bytes = new byte[body.remaining()];
             body.get(bytes);
             View view = ViewCodec.readView(ByteReader.of(bytes));
-            if (view.contains(context.self())) {
+            if (view.contains(context.self()) && joiner.isCatchingUp()) {
+                failed("this node was admitted while it replaced its log");
+            } else if (view.contains(context.self())) {
                 joiner.admitted(view, early);
             } else {
                 state.replay(view);
             }
         } else if (record.kind() == LogTail.CHECKPOINT && joiner.isCatchingUp()) {
             joiner.caughtUp(ByteReader.of(body).getRest(ProtocolContext.FRAME_LIMIT_BYTES));
+        } else if (record.kind() == LogTail.TERM && body.remaining() == Long.BYTES) {
+            state.termBegins(body.getLong());
         } else if (record.kind() == LogTail.POSITION && body.remaining() == 2 * Long.BYTES) {
             checkPosition(body.getLong(), body.getLong());
         } else {
@@ -450,7 +453,6 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         long backoffNanos =
                 context.group().exclusions().waitNanos(context.self().name(), nowNanos);
         boolean isReady = missing.isEmpty() && backoffNanos == 0 && from.lagBytes() <= READY_LAG_BYTES;
-        readySinceNanos = isReady ? Math.min(readySinceNanos, nowNanos) : Long.MAX_VALUE;
         if (!missing.isEmpty()) {
             context.explain(
                     "waiting for links with " + String.join(", ", missing) + " before the group admits this node");
@@ -468,14 +470,6 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             peers.send(
                     sponsor, FrameKind.READY, new ByteWriter().putLong(transfer).putLong(state.epoch()), nowNanos);
         }
-    }
-
-    /**
-     * Since when this node has been waiting only for the view that includes it; {@link Long#MAX_VALUE} if it is waiting
-     * for something else.
-     */
-    public long readySinceNanos() {
-        return readySinceNanos;
     }
 
     void close() {

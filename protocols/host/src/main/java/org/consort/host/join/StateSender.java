@@ -50,9 +50,11 @@ final class StateSender {
     final long transfer;
     final ChunkSender stream;
     long heardNanos;
-    boolean admitted;
 
-    /** Whether the receiver recovers the group with this node, and is not about to join. */
+    /** Whether the stream has its last record. */
+    boolean isComplete;
+
+    /** Whether the receiver replaces its log, and then enters the view through its protocol. */
     boolean isCatchUp;
     /** Whether this node will remember after a crash that the joiner may have the group's state. */
     boolean isRecorded;
@@ -206,17 +208,29 @@ final class StateSender {
     }
 
     void block(Block block) {
-        if (!admitted && !isCatchUp && block.level() == Delivery.ATOMIC) {
+        if (!isComplete && block.level() == Delivery.ATOMIC) {
             stream.append(block);
             throttle.wrote(block.origin(), context.now());
         }
     }
 
+    void termBegins(long term) {
+        if (!isComplete) {
+            stream.append(LogTail.TERM, new ByteWriter().putLong(term).toBytes());
+        }
+    }
+
+    /** Ends the stream with the record from which the receiver's protocol continues. */
+    void complete(byte[] snapshotRecord) {
+        isComplete = true;
+        stream.append(LogTail.CHECKPOINT, snapshotRecord);
+    }
+
     /** The view that includes the joiner is the last record that it gets from its sponsor. */
     void view(View view, byte[] bytes) {
-        if (!admitted && !isCatchUp) {
+        if (!isComplete) {
             stream.append(bytes);
-            admitted = view.contains(joiner.id());
+            isComplete = view.contains(joiner.id());
         }
     }
 

@@ -1,7 +1,7 @@
 package org.consort.host.log;
 
+import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.consort.Member;
 import org.consort.View;
@@ -19,7 +19,7 @@ public final class Lineage {
     public static final long UNKNOWN = 0;
 
     private static final int KEPT = 64;
-    private static final int TIMELINES_KEPT = 1024;
+    private static final int TIMELINES_KEPT = 8192;
 
     private long origin;
     private long restartMillis;
@@ -28,23 +28,24 @@ public final class Lineage {
     private long minorities;
     private long history;
     private final long[] digests = new long[KEPT];
-    /** The IDs of the last timelines, by the index of their first view. */
+    /** The IDs of the last timelines, by their first index. */
     private final NavigableMap<Long, Long> timelines = new TreeMap<>();
 
     /**
-     * Identifies the part of the history since the group was founded or last recovered, like a timeline of PostgreSQL. Within a timeline, running
-     * members vouch for the log. A recovery relies on disks, which may have lost its end.
+     * Identifies the leader's term in which an entry of a durable group was ordered, like a timeline of PostgreSQL. Two logs that have the same timeline at an
+     * index are equal up to there. {@link #UNKNOWN} if it is long past.
      */
-    public long timeline() {
-        return timelines.isEmpty() ? UNKNOWN : timelines.lastEntry().getValue();
+    public long timelineAt(long index) {
+        Map.Entry<Long, Long> timeline = timelines.floorEntry(index);
+        return timeline == null ? UNKNOWN : timeline.getValue();
     }
 
-    /** Whether this history has followed a timeline up to an index. False for a timeline that is long past. */
-    public boolean contains(long timeline, long index) {
-        return timelines.entrySet().stream()
-                .filter(each -> each.getValue() == timeline)
-                .anyMatch(
-                        each -> index < Objects.requireNonNullElse(timelines.higherKey(each.getKey()), Long.MAX_VALUE));
+    /** The entries from this index on were ordered in another term. */
+    public void termBegins(long index, long epoch, long term) {
+        timelines.put(index, mix(mix(epoch) + term));
+        if (timelines.size() > TIMELINES_KEPT) {
+            timelines.pollFirstEntry();
+        }
     }
 
     /** The line of the view with which the group was founded. */
@@ -112,12 +113,6 @@ public final class Lineage {
         history = digest(history, view);
         if (view.restartsAfter(from.line())) {
             restartMillis = Math.max(restartMillis, View.startMillis(view.line()));
-        }
-        if (stayed == 0) {
-            timelines.put(view.index(), history);
-            if (timelines.size() > TIMELINES_KEPT) {
-                timelines.pollFirstEntry();
-            }
         }
     }
 

@@ -62,6 +62,13 @@ final class Ejection {
     /** A model ejects a member: this one, or another one of the view. */
     void eject(MemberId member, String because, long nowNanos) {
         String cut = because.length() > WHY_LIMIT ? because.substring(0, WHY_LIMIT) + "…" : because;
+        if (state.isDurable() && member.name().equals(context.self().name())) {
+            context.notes().distrust(true);
+            if (context.phase() == Phase.JOINING && state.hasProtocol()) {
+                // Another incarnation would only apply the same log again.
+                return;
+            }
+        }
         if (member.equals(context.self())) {
             ejectSelf("ejected: " + cut, nowNanos);
             return;

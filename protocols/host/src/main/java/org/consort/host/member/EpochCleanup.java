@@ -7,7 +7,6 @@ import org.consort.host.epochs.Epochs;
 import org.consort.host.peers.NetworkPaths;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
-import org.consort.host.recovery.GroupRecovery;
 import org.consort.host.storage.LogStorage;
 import org.consort.host.update.ProtocolBundleUpdate;
 import org.consort.host.wire.Heartbeat;
@@ -20,7 +19,6 @@ final class EpochCleanup implements MembershipListener {
     private final Peers peers;
     private final NetworkPaths paths;
     private final LogStorage storage;
-    private final GroupRecovery recovery;
     private final ProtocolBundleUpdate protocolUpdate;
 
     EpochCleanup(
@@ -29,14 +27,12 @@ final class EpochCleanup implements MembershipListener {
             Peers peers,
             NetworkPaths paths,
             LogStorage storage,
-            GroupRecovery recovery,
             ProtocolBundleUpdate protocolUpdate) {
         this.context = context;
         this.epochs = epochs;
         this.peers = peers;
         this.paths = paths;
         this.storage = storage;
-        this.recovery = recovery;
         this.protocolUpdate = protocolUpdate;
     }
 
@@ -50,10 +46,9 @@ final class EpochCleanup implements MembershipListener {
 
     /** Called at every tick, and when a member reports that it has begun another epoch. */
     void tick() {
-        boolean none = epochs.retired() == 0 && !recovery.isServing() && !paths.isLeaving() && !storage.hasOlder();
+        boolean none = epochs.retired() == 0 && !paths.isLeaving() && !storage.hasOlder();
         boolean awaited = storage.isAwaited();
-        // A node that has caught up has an older log, but still needs its recovery.
-        if (none || recovery.hasLog() || !awaited && !storage.hasBegun()) {
+        if (none || !awaited && !storage.hasBegun()) {
             return;
         }
         for (Peer peer : peers.members()) {
@@ -70,7 +65,6 @@ final class EpochCleanup implements MembershipListener {
             return;
         }
         paths.leave();
-        recovery.retire();
         storage.dropOlder();
         protocolUpdate.tick(context.now());
     }
@@ -85,7 +79,6 @@ final class EpochCleanup implements MembershipListener {
             return;
         }
         epochs.closeRetired();
-        recovery.retire();
         storage.closeOlder();
     }
 }

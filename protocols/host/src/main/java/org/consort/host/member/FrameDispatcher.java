@@ -12,7 +12,8 @@ import org.consort.host.network.FrameOrigin;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
-import org.consort.host.recovery.GroupRecovery;
+import org.consort.host.recovery.Replicas;
+import org.consort.host.state.GroupState;
 import org.consort.host.wire.FrameKind;
 import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
@@ -32,15 +33,23 @@ final class FrameDispatcher {
     private final MemberContext context;
     private final Peers peers;
     private final ProtocolDriver driver;
-    private final GroupRecovery recovery;
+    private final GroupState state;
+    private final Replicas replicas;
     private final Joiner joiner;
     private final Map<Integer, Consumer<Received>> handlers = new HashMap<>();
 
-    FrameDispatcher(MemberContext context, Peers peers, ProtocolDriver driver, GroupRecovery recovery, Joiner joiner) {
+    FrameDispatcher(
+            MemberContext context,
+            Peers peers,
+            ProtocolDriver driver,
+            GroupState state,
+            Replicas replicas,
+            Joiner joiner) {
         this.context = context;
         this.peers = peers;
         this.driver = driver;
-        this.recovery = recovery;
+        this.state = state;
+        this.replicas = replicas;
         this.joiner = joiner;
     }
 
@@ -66,13 +75,17 @@ final class FrameDispatcher {
      */
     void dispatch(MemberId from, NetworkPath path, Slab slab, int offset, int length) {
         Peer peer = peers.find(from);
-        if (peer != null) {
+        boolean isRefused = replicas.isRefused(from);
+        if (peer != null && !isRefused) {
             peer.frameReceived();
         }
         if (length < FrameKind.HEADER) {
             throw new MalformedException("a frame of " + length + " bytes");
         }
         int kind = slab.bytes().get(offset) & 0xff;
+        if (isRefused && kind != FrameKind.LOG_ANNOUNCEMENT) {
+            return;
+        }
         int body = offset + FrameKind.HEADER;
         if (kind != FrameKind.HEARTBEAT && kind != FrameKind.MEMBER_REPORT) {
             context.markActive();
@@ -95,13 +108,21 @@ final class FrameDispatcher {
     }
 
     private void protocolFrame(FrameOrigin frame, Slab slab, int offset, int length) {
-        if (recovery.frame(frame, slab, offset, length)) {
-            return;
-        }
-        if (context.phase() == Phase.MEMBER) {
-            driver.frame(frame, slab, offset, length);
+        if (state.hasProtocol()) {
+            if (!state.isDurable() || isHeard(frame.from())) {
+                driver.frame(frame, slab, offset, length);
+            }
         } else {
             joiner.receiver().ifPresent(coming -> coming.onEarlyFrame(frame, slab, offset, length));
         }
+    }
+
+    /** Like a joiner, a node that has restarted applies the log no faster than its callbacks run. */
+    private boolean isHeard(MemberId from) {
+        Peer peer = peers.find(from);
+        return peer != null && (peer.isMember() || peer.wasMember())
+                || replicas.find(from).isPresent()
+                        && (context.phase() == Phase.MEMBER
+                                || !context.executors().callbacks().lag());
     }
 }

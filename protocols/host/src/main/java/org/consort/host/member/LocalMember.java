@@ -45,7 +45,6 @@ import org.consort.host.join.AdmissionPolicy;
 import org.consort.host.join.Joiner;
 import org.consort.host.join.LogRetention;
 import org.consort.host.join.Sponsor;
-import org.consort.host.join.StateReceiver;
 import org.consort.host.log.LogApplier;
 import org.consort.host.membership.CrashReports;
 import org.consort.host.membership.Heartbeats;
@@ -76,6 +75,7 @@ import org.consort.host.peers.ResponseTimeout;
 import org.consort.host.peers.SilenceDetector;
 import org.consort.host.recovery.GroupRecovery;
 import org.consort.host.recovery.RemainingCopies;
+import org.consort.host.recovery.Replicas;
 import org.consort.host.recovery.TransportRedirect;
 import org.consort.host.stack.ForcedStackChange;
 import org.consort.host.stack.StackChange;
@@ -97,13 +97,13 @@ import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.Heartbeat;
 import org.consort.host.wire.JoinRequest;
 import org.consort.host.wire.JoinResponse;
+import org.consort.host.wire.LogAnnouncement;
 import org.consort.host.wire.MemberReport;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.MemoryShare;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.MemberCodec;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.protocol.Tally;
@@ -180,6 +180,7 @@ public final class LocalMember {
     private final Membership membership;
     private final Heartbeats heartbeats;
     private final CrashReports crashReports;
+    private final Replicas replicas;
     private final GroupRecovery recovery;
     private final RemainingCopies remainingCopies;
     private final Joiner joiner;
@@ -266,13 +267,14 @@ public final class LocalMember {
         crashReports = new CrashReports(context, state, peers, sender, epochs, search::addCandidate, storage);
         PeerLinks peerLinks = new PeerLinks(peers, sender);
         TransportRedirect redirect = new TransportRedirect(context, state, this::hasSponsor);
-        recovery = new GroupRecovery(context, state, membership, models, storage, peerLinks, search::learn, redirect);
+        admission = new AdmissionPolicy(context, state, peerLinks);
+        replicas = new Replicas(context, state, membership, models, peerLinks, admission::refusal);
+        recovery = new GroupRecovery(context, state, membership, models, storage, peerLinks, replicas, redirect);
         remainingCopies = new RemainingCopies(context, state, peerLinks, upcalls);
         joiner = new Joiner(context, state, membership, models, peerLinks, search, recovery, crashReports, redirect);
-        admission = new AdmissionPolicy(context, state, peerLinks);
         retention = new LogRetention(context, state, peerLinks);
         sponsor = new Sponsor(
-                context, state, peerLinks, retention, admission, joiner, recovery, crashReports, remainingCopies);
+                context, state, peerLinks, retention, admission, joiner, replicas, crashReports, remainingCopies);
         merge = new PartitionMerge(context, state, heartbeats::ownSide);
         probe = new PartitionProbe(context, peers, paths, search);
         divergenceRecorder = new DivergenceRecorder(context, state, peerLinks, divergence);
@@ -296,7 +298,7 @@ public final class LocalMember {
         modelUpdates = new ModelBundleUpdates(context, state, models, submissions, upgrade);
         transportUpdate = new TransportBundleUpdate(context, state, membership, peers, sender, detector);
         protocolUpdate = new ProtocolBundleUpdate(context, state, membership, epochs, stackChange, transportUpdate);
-        cleanup = new EpochCleanup(context, epochs, peers, paths, storage, recovery, protocolUpdate);
+        cleanup = new EpochCleanup(context, epochs, peers, paths, storage, protocolUpdate);
 
         // Leaving, reporting, and what drives all of the above.
         leave = new GracefulLeave(context, state, submissions);
@@ -310,13 +312,14 @@ public final class LocalMember {
                 orderingWatchdog,
                 backpressure,
                 merge,
+                replicas,
                 sponsor,
                 crashReports,
                 remainingCopies,
                 modelUpdates);
         links = new LinkEvents(
                 context, peers, sender, epochs, joiner, sponsor, merge, probe, heartbeats, transportUpdate);
-        frames = new FrameDispatcher(context, peers, driver, recovery, joiner);
+        frames = new FrameDispatcher(context, peers, driver, state, replicas, joiner);
         dutyCycle = new DutyCycle(context, new Cycle(), tickNanos);
 
         submissions.timed(context::now, host.counters().latencies()::add);
@@ -329,7 +332,7 @@ public final class LocalMember {
 
     /** The order matters. Users learn of a change from the reporter, when everything that they may use next is ready for it. */
     private void subscribe() {
-        membership.subscribe(retention);
+        membership.subscribe(recovery, retention);
         membership.subscribe(
                 sponsor, statistics, admission, probe, crashReports, cleanup, driver, reads, divergenceRecorder, votes);
         membership.subscribe(direct, upgrade, reporter, stackChange, heartbeats, protocolUpdate);
@@ -351,12 +354,10 @@ public final class LocalMember {
         frames.fromAnyNode(FrameKind.ENDED, f -> joiner.receiverFrom(f.from()).ifPresent(r -> r.ended(f.body())));
         frames.fromPeer(FrameKind.CREDIT, (from, in, now) -> sponsor.credit(from.id, in, now));
         frames.fromPeer(FrameKind.READY, (from, in, now) -> sponsor.ready(from.id, in, now));
-        frames.fromAnyNode(FrameKind.RECOVERY_ANNOUNCEMENT, f -> {
-            if (recovery.onLogAnnounced(f.from(), f.path(), f.body(), f.nowNanos())) {
-                joiner.catchUp(f.from(), f.nowNanos());
-            }
-        });
-        frames.fromPeer(FrameKind.CATCH_UP, (from, in, now) -> sponsor.onCatchUp(from.id, MemberCodec.read(in), now));
+        frames.fromAnyNode(
+                FrameKind.LOG_ANNOUNCEMENT,
+                f -> replicas.onAnnouncement(f.from(), f.path(), LogAnnouncement.read(f.body()), f.nowNanos()));
+        frames.fromPeer(FrameKind.CATCH_UP, (from, in, now) -> sponsor.onCatchUp(from.id, now));
         frames.fromAnyNode(
                 FrameKind.CRASH_REPORT, f -> crashReports.onForwardedReport(f.from(), f.body(), f.nowNanos()));
     }
@@ -520,6 +521,9 @@ public final class LocalMember {
         into.put("recent.log.bytes", String.valueOf(retention.heldBytes()));
         into.put("transfers.serving", String.valueOf(sponsor.transfers()));
         storage.describe(into);
+        state.findView()
+                .filter(view -> state.isDurable())
+                .ifPresent(view -> into.put("storage.group.id", Long.toHexString(view.line())));
         statistics.describe(into);
     }
 
@@ -567,7 +571,6 @@ public final class LocalMember {
                 forcedChange::close,
                 driver::close,
                 epochs::close,
-                recovery::close,
                 storage::close,
                 protocolUpdate::close,
                 transportUpdate::close,
@@ -716,8 +719,7 @@ public final class LocalMember {
                 }
                 reads.ask(now);
                 epochs.burstEnd(now);
-                recovery.burstEnd(now);
-            } while (epochs.isEnding() || recovery.isEnding());
+            } while (epochs.isEnding());
             storage.burstEnd(state, now);
             reads.completeReady();
             sponsor.burstEnd();
@@ -738,7 +740,6 @@ public final class LocalMember {
         @Override
         public void deadline(long now) {
             epochs.deadline(now);
-            recovery.deadline(now);
             models.deadline(now);
             pacer.deadline();
             direct.deadline(now);
@@ -748,7 +749,7 @@ public final class LocalMember {
         public long nextDeadlineNanos() {
             long next = Math.min(models.timers().next(), epochs.nextDeadlineNanos());
             next = Math.min(next, Math.min(pacer.nextDeadlineNanos(), direct.nextDeadlineNanos()));
-            return Math.min(next, Math.min(recovery.nextDeadlineNanos(), stackChange.nextDeadlineNanos()));
+            return Math.min(next, stackChange.nextDeadlineNanos());
         }
 
         /** A step may start or end the membership, so the phase is checked again before the steps that rely on it. */
@@ -757,7 +758,8 @@ public final class LocalMember {
             silence.tick(now, lateNanos);
             sender.tick(now);
             storage.tick(now);
-            recovery.tick(now, joiner.receiver().map(StateReceiver::readySinceNanos));
+            replicas.tick(now);
+            recovery.tick(now).ifPresent(source -> joiner.catchUp(source, now));
             reads.tick(now);
             direct.tick(now);
             crashReports.tick(now);
@@ -872,6 +874,10 @@ public final class LocalMember {
         @Override
         public void deliver(Block block, long firstIndex, long epoch) {
             context.markActive();
+            if (recovery.hasLog()
+                    && (block.level() != Delivery.ATOMIC || !recovery.replays(firstIndex + block.entries() - 1))) {
+                return;
+            }
             if (pauses.isWatching()) {
                 pauses.delivered(context.now());
             }
@@ -895,15 +901,29 @@ public final class LocalMember {
 
         @Override
         public void installed(View view) {
-            membership.install(view);
+            if (!recovery.hasLog()) {
+                membership.install(view);
+            } else if (recovery.replays(view.index())) {
+                sponsor.viewInstalled(view, state.view(), List.of());
+                recovery.installed(view);
+            }
+        }
+
+        @Override
+        public void termBegins(long term) {
+            state.termBegins(term);
+            sponsor.termBegins(term);
+        }
+
+        @Override
+        public void needsSnapshot(MemberId from) {
+            recovery.needsSnapshot(from);
         }
 
         @Override
         public void votersChanged(VoterSet before, VoterSet now) {
             reporter.checkVoters();
-            if (context.phase() == Phase.MEMBER
-                    && !before.ids().isEmpty()
-                    && !before.ids().equals(now.ids())) {
+            if (!before.ids().isEmpty() && !before.ids().equals(now.ids())) {
                 LOG.info("group={} voters={} previous={}", context.name(), now.ids(), before.ids());
                 // If the log lost its end, it must not go back to voters that this node could outvote alone.
                 storage.requestSnapshot();
@@ -975,7 +995,7 @@ public final class LocalMember {
 
         @Override
         public Optional<EpochLog> openLog(ResolvedStack on, Protocol machine, boolean continues) {
-            return storage.open(on.factory(), on.settings(), machine, continues || recovery.isServing());
+            return storage.open(on.factory(), on.settings(), machine, continues);
         }
 
         @Override

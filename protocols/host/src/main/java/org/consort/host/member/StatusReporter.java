@@ -10,6 +10,7 @@ import org.consort.Group.Condition.Kind;
 import org.consort.View;
 import org.consort.host.context.ForceAdvice;
 import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.context.MembershipListener;
 import org.consort.host.join.Sponsor;
 import org.consort.host.membership.CrashReports;
@@ -17,6 +18,7 @@ import org.consort.host.merge.PartitionMerge;
 import org.consort.host.ordering.Backpressure;
 import org.consort.host.ordering.OrderingWatchdog;
 import org.consort.host.recovery.RemainingCopies;
+import org.consort.host.recovery.Replicas;
 import org.consort.host.state.GroupState;
 import org.consort.host.storage.LogStorage;
 import org.consort.host.update.ModelBundleUpdates;
@@ -38,6 +40,7 @@ final class StatusReporter implements MembershipListener {
     private final OrderingWatchdog orderingWatchdog;
     private final Backpressure backpressure;
     private final PartitionMerge merge;
+    private final Replicas replicas;
     private final Sponsor sponsor;
     private final CrashReports crashReports;
     private final RemainingCopies remainingCopies;
@@ -53,6 +56,7 @@ final class StatusReporter implements MembershipListener {
             OrderingWatchdog orderingWatchdog,
             Backpressure backpressure,
             PartitionMerge merge,
+            Replicas replicas,
             Sponsor sponsor,
             CrashReports crashReports,
             RemainingCopies remainingCopies,
@@ -63,6 +67,7 @@ final class StatusReporter implements MembershipListener {
         this.orderingWatchdog = orderingWatchdog;
         this.backpressure = backpressure;
         this.merge = merge;
+        this.replicas = replicas;
         this.sponsor = sponsor;
         this.crashReports = crashReports;
         this.remainingCopies = remainingCopies;
@@ -86,6 +91,8 @@ final class StatusReporter implements MembershipListener {
                 : context.settings().policyWarning(view);
         if (!policyWarning.isEmpty()) {
             LOG.warn("CONSORT-H117 group={} member={} {}", context.name(), context.self(), policyWarning);
+        }
+        if (!policyWarning.isEmpty() || how == Arrival.RECOVERED) {
             report();
         }
         checkVoters();
@@ -117,7 +124,10 @@ final class StatusReporter implements MembershipListener {
                 .findFirst()
                 .map(name -> name + " runs with another disk. If the old one is lost, run 'consort voters replace "
                         + name + "'")
-                .orElse("Start the missing nodes, or replace them with 'consort voters'");
+                .orElse(
+                        voters.stage() == VoterSet.Stage.GROWING && View.forces(view.line()) > 0
+                                ? "Start the missing nodes, but move any logs from before the force away"
+                                : "Start the missing nodes, or replace them with 'consort voters'");
         return "missing voters: " + String.join(", ", missing) + ". Further failures that the group can bear: "
                 + view.failureTolerance(voters.ids()) + ". " + advice;
     }
@@ -158,7 +168,8 @@ final class StatusReporter implements MembershipListener {
 
     /** Reports whether the group can continue, and why not, or what else an operator has to know. */
     void report() {
-        if (state.isBrieflyStalled() && context.status().state() == Group.State.ACTIVE) {
+        if (context.phase() == Phase.JOINING
+                || state.isBrieflyStalled() && context.status().state() == Group.State.ACTIVE) {
             return;
         }
         String stalled = state.stalled();
@@ -168,12 +179,14 @@ final class StatusReporter implements MembershipListener {
         if (!stalled.isEmpty()) {
             blocked = stalled + (trouble.isEmpty() ? advice() : ". " + trouble);
         } else if (!stopped.isEmpty()) {
-            blocked = trouble.isEmpty() ? stopped + (voterWarning.isEmpty() ? "" : "; " + voterWarning) : trouble;
+            boolean isFounding = state.voters().stage() == VoterSet.Stage.FOUNDING;
+            String cause = isFounding ? "writes wait until all of static.members have a vote" : stopped;
+            blocked = trouble.isEmpty() ? cause + (voterWarning.isEmpty() ? "" : "; " + voterWarning) : trouble;
         }
         List<Condition> conditions = Stream.of(
                         new Condition(Kind.UNAVAILABLE, blocked),
                         new Condition(Kind.DISK_FAILING, trouble),
-                        new Condition(Kind.LOG_QUARANTINED, storage.quarantineWarning()),
+                        new Condition(Kind.OTHER_GROUP, replicas.warning()),
                         new Condition(Kind.OTHER_GROUP, merge.warning()),
                         new Condition(
                                 Kind.TRANSFER_FAILING, modelUpdates.warning().orElseGet(sponsor::warning)),
@@ -194,6 +207,9 @@ final class StatusReporter implements MembershipListener {
         }
         if (state.forceable().isEmpty()) {
             return "";
+        }
+        if (state.isDurable()) {
+            return replicas.forceAdvice();
         }
         return ". " + crashReports.missingReports()
                 + new ForceAdvice(context.name(), state.namedStack())

@@ -24,7 +24,6 @@ import org.consort.host.epochs.Epochs;
 import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
-import org.consort.host.policy.Unheard.Doubt;
 import org.consort.host.runtime.CrashReporter;
 import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.DiskInUseException;
@@ -163,10 +162,7 @@ public final class CrashReports implements MembershipListener {
         context.execute(() -> {
             reading = false;
             // An earlier incarnation in this process may have passed the members on.
-            context.notes()
-                    .doubt(
-                            Doubt.LAST_VIEW_LOST,
-                            forgets && context.notes().others().isEmpty());
+            context.notes().lastViewLost(forgets && context.notes().others().isEmpty());
             last.ifPresent(this::restoreLastView);
             if (wasInNone && context.notes().others().isEmpty()) {
                 context.notes().wasWith(List.of(context.self().name()));
@@ -307,14 +303,14 @@ public final class CrashReports implements MembershipListener {
         }
     }
 
-    /** For the message of a blocked group: sentences about the members that seem to have crashed without a report. Empty if there are none, or if the log is on disk. */
+    /** For the message of a blocked group: sentences about the members that seem to have crashed without a report. Empty if there are none. */
     public String missingReports() {
         String names = peers.members().stream()
                 .filter(peer -> peer.refusesConnections() && !peer.hasCrashed() && peer.crashReport() == null)
                 .map(peer -> peer.id.name())
                 .sorted()
                 .collect(Collectors.joining(", "));
-        return names.isEmpty() || state.isDurable()
+        return names.isEmpty()
                 ? ""
                 : "Connections to " + names
                         + " are refused, but no crash report has arrived. Keep this node running. Check the firewall, or start "

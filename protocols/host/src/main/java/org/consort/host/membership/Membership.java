@@ -2,6 +2,7 @@ package org.consort.host.membership;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.consort.Delivery;
 import org.consort.Group;
 import org.consort.Member;
@@ -22,8 +23,10 @@ import org.consort.host.network.EarlyFrames;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
 import org.consort.host.state.GroupState;
+import org.consort.host.storage.EpochLog;
 import org.consort.host.submission.SubmissionQueue;
 import org.consort.spi.protocol.EpochStart;
+import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -131,8 +134,24 @@ public final class Membership {
         early.replay(driver::frame);
     }
 
-    /** The group was recovered from its members' logs, and continues in this view. */
-    public void resume(View view) {
+    /** See {@link Epochs#restart}. */
+    public void resumeProtocol(EpochStart start, Function<Protocol, EpochLog> open) {
+        epochs.restart(state.stack(), start, context.introduction(), open, context.now());
+    }
+
+    /** Closes the protocol of a node that is not a member. */
+    public void stopProtocol() {
+        epochs.close();
+        state.stalled("");
+    }
+
+    /** See {@link Protocol#replicas}. */
+    public void replicas(List<Member> present, long nowNanos) {
+        epochs.replicas(present, nowNanos);
+    }
+
+    /** The protocol that was resumed from this node's log has installed a view with this node. */
+    public void enter(View view) {
         applier.install(view);
         start(view, state.epoch(), Arrival.RECOVERED);
     }
@@ -175,10 +194,12 @@ public final class Membership {
         context.enter(Phase.MEMBER);
         peers.enter(view, context.now());
         peers.all().forEach(Peer::resetReported);
-        epochs.begin(
-                state.stack(),
-                new EpochStart(epoch, view, view.index() + 1, List.of(), how == Arrival.ADMITTED, epochs.voters()),
-                context.now());
+        if (!state.hasProtocol()) {
+            epochs.begin(
+                    state.stack(),
+                    new EpochStart(epoch, view, view.index() + 1, List.of(), how == Arrival.ADMITTED, epochs.voters()),
+                    context.now());
+        }
         submissions.open();
         LOG.info("group={} view={} members={} state=active", context.name(), view.number(), view.members());
 
@@ -257,6 +278,10 @@ public final class Membership {
     public void force(ProtocolStack stack, View view) {
         state.forceStack(stack);
         applier.install(view);
+        if (context.phase() == Phase.JOINING) {
+            start(view, state.epoch() + 1, Arrival.RECOVERED);
+            return;
+        }
         peers.enter(view, context.now());
         peers.leaveBehind();
         beginEpoch(Cause.FORCED, context.now());

@@ -1,5 +1,6 @@
 package org.consort.host.membership;
 
+import java.util.List;
 import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.host.network.NetworkPath;
@@ -8,8 +9,6 @@ import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
 import org.consort.host.transfer.Chunk;
 import org.consort.spi.ByteWriter;
-import org.consort.spi.Frame;
-import org.consort.spi.transport.Channel;
 
 /**
  * The other nodes, as joins, merges and recoveries see them. These read summaries, ask for links and send frames. They can't change a
@@ -60,22 +59,16 @@ public final class PeerLinks {
         return sender.send(to, kind, body, nowNanos);
     }
 
-    /** Sends to every node whose link is up. */
-    public void broadcast(int kind, ByteWriter body, long nowNanos) {
-        for (Peer peer : peers.all()) {
-            if (peer.isOutboundUp()) {
-                sender.send(peer.id, kind, body, nowNanos);
-            }
-        }
+    /** The nodes whose links are up. */
+    public List<PeerSummary> linked() {
+        return peers.all().stream()
+                .filter(Peer::isOutboundUp)
+                .map(PeerSummary::of)
+                .toList();
     }
 
     /** See {@link FrameSender#chunk}. */
     public boolean sendChunk(MemberId to, long transfer, Chunk chunk, long nowNanos) {
         return sender.chunk(to, transfer, chunk, nowNanos);
-    }
-
-    /** See {@link FrameSender#protocol}. */
-    public Channel.Offer sendProtocolFrame(MemberId to, NetworkPath path, Frame frame, long nowNanos) {
-        return sender.protocol(to, path, frame, nowNanos);
     }
 }

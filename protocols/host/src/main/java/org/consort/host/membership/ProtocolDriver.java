@@ -56,7 +56,7 @@ public final class ProtocolDriver implements MembershipListener {
 
     /** A frame of a protocol. */
     public void frame(FrameOrigin frame, Slab slab, int offset, int length) {
-        if (context.phase() != Phase.MEMBER) {
+        if (context.phase() == Phase.OVER) {
             return;
         }
         Peer peer = peers.find(frame.from());
@@ -67,7 +67,9 @@ public final class ProtocolDriver implements MembershipListener {
         boolean waits = machine instanceof ProtocolStandIn.Machine;
         if (machine != null && !waits) {
             machine.frame(frame.from(), slab, offset, length, context.now());
-        } else if ((waits || !epochs.hasBegun(frame.epoch())) && !early.add(frame, slab, offset, length)) {
+        } else if (context.phase() == Phase.MEMBER
+                && (waits || !epochs.hasBegun(frame.epoch()))
+                && !early.add(frame, slab, offset, length)) {
             context.counters().add(Count.FRAMES_EARLY_LOST);
             context.finish(
                     End.EXCLUDED,

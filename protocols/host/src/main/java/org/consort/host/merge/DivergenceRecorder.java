@@ -36,6 +36,9 @@ public final class DivergenceRecorder implements MembershipListener {
     @Override
     public void joined(View view, Arrival how) {
         state.retained().drop(view, state.lineage());
+        if (state.isDurable()) {
+            return;
+        }
         if (how == Arrival.FOUNDED && context.settings().found() == HostSettings.Found.ALWAYS) {
             // A silent seed may have the group. Then this side may have to yield, and give up what it has ordered.
             divergence.fork(view, true);
@@ -47,7 +50,7 @@ public final class DivergenceRecorder implements MembershipListener {
 
     @Override
     public void viewInstalled(View view, View before, List<String> lost) {
-        divergence.entered(view, before, peers.anyDeparted());
+        divergence.entered(view, before, peers.anyDeparted() && !state.isDurable());
         if (state.missing().hasEarlier()) {
             divergence.lacksBeginning();
         }
@@ -55,7 +58,9 @@ public final class DivergenceRecorder implements MembershipListener {
 
     @Override
     public void epochBegan(View view, Cause cause) {
-        if (cause == Cause.FORCED) {
+        if (state.isDurable()) {
+            divergence.drop();
+        } else if (cause == Cause.FORCED) {
             divergence.fork(view, false);
         }
     }

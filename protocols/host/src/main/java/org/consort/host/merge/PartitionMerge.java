@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Merges partitions when this member meets another side of its group: one that continued without it, or another line altogether. The side
  * that does not prevail yields, after asking. A member that allows it promises not to yield to the asker's line, so that the two sides
- * can't both vanish. Group's thread.
+ * can't both vanish.
+ * Members with logs on disk never yield; see {@link org.consort.host.recovery.Replicas}. Group's thread.
  */
 public final class PartitionMerge {
 
@@ -65,6 +66,9 @@ public final class PartitionMerge {
 
     /** Decides on the reply to a member's heartbeat. */
     public Reply onHeartbeat(PeerSummary from, Heartbeat theirs, long nowNanos) {
+        if (state.isDurable() && theirs.copy().isDurable()) {
+            return Reply.NONE;
+        }
         if (state.excluded().isPresent() && (theirs.copy().kind() == Kind.ACTIVE || isInLaterEpoch(theirs))) {
             return Reply.ASK_TO_YIELD;
         }
@@ -266,9 +270,6 @@ public final class PartitionMerge {
         if (line == state.view().line()) {
             LOG.warn("CONSORT-H206 group={} line={} yields-to={}", context.name(), Long.toHexString(line), from);
             prepareToYield(from, theirs);
-            if (state.isDurable()) {
-                context.notes().ignoreLog(state.logExtent(line, state.protocol().salvage()));
-            }
             context.finish(
                     End.DIVERGED,
                     "another part of the group, with " + from
@@ -280,13 +281,7 @@ public final class PartitionMerge {
     private void rejoin(MemberId ahead, Heartbeat theirs, String why) {
         prepareToYield(ahead, theirs);
         boolean isSure = theirs.receiversDigest() != Lineage.UNKNOWN;
-        if (isSure && state.isDurable()) {
-            // The group is running, and this node has newer state than its snapshot on disk.
-            context.notes()
-                    .ignoreLog(state.logExtent(
-                            state.view().line(), state.protocol().salvage()));
-        }
-        context.finish(isSure ? End.EXCLUDED : End.DIVERGED, why);
+        context.finish(isSure || state.isDurable() ? End.EXCLUDED : End.DIVERGED, why);
     }
 
     public void tick(long nowNanos) {
@@ -297,16 +292,16 @@ public final class PartitionMerge {
     }
 
     /**
-     * Ends this member if the protocol has excluded it while it leaves. Otherwise it keeps its state until it meets a member that has
+     * Ends this member if the protocol has excluded it while it leaves, or if its log is on disk. Otherwise it keeps its state until it meets a member that has
      * the group's: the message that excluded this one may have been the last one of members that have died since.
      *
      * @return true if it is time to contact the members of its last view again
      */
     public boolean checkExclusion(long nowNanos) {
-        if (state.excluded().isEmpty() || context.phase() != Phase.MEMBER) {
+        if (state.excluded().isEmpty() || context.phase() == Phase.OVER) {
             return false;
         }
-        if (context.isLeaving()) {
+        if (context.isLeaving() || state.isDurable()) {
             context.finish(End.EXCLUDED, state.excluded().get());
             return false;
         }

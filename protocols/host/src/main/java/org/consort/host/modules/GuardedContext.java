@@ -152,13 +152,13 @@ record GuardedContext(ProtocolContext host, ProtocolFactory factory, ProtocolGua
     }
 
     @Override
-    public void overwrites(boolean areCommitted) {
-        run(() -> host.overwrites(areCommitted));
+    public void termBegins(long term) {
+        run(() -> host.termBegins(term));
     }
 
     @Override
-    public void resumed(View view) {
-        run(() -> host.resumed(view));
+    public void needsSnapshot(MemberId from) {
+        run(() -> host.needsSnapshot(from));
     }
 
     // Any thread may call these two, so they must not touch the guard.

@@ -17,7 +17,6 @@ import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolFactory;
-import org.consort.spi.protocol.RecoveredLog;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -223,23 +222,23 @@ public final class GuardedProtocol implements Protocol {
     }
 
     @Override
-    public void resume(EpochStart start, long nowNanos) {
-        decode(() -> protocol.resume(start, nowNanos));
+    public void resume(EpochStart start, Member self, long nowNanos) {
+        decode(() -> protocol.resume(start, self, nowNanos));
     }
 
     @Override
-    public void deliverCommitted() {
-        run(() -> protocol.deliverCommitted());
+    public void replicas(List<Member> present, long nowNanos) {
+        run(() -> protocol.replicas(present, nowNanos));
     }
 
     @Override
-    public Optional<RecoveredLog> recoveredLog() {
-        return call(() -> protocol.recoveredLog());
+    public Optional<byte[]> snapshotRecord() {
+        return call(() -> protocol.snapshotRecord());
     }
 
     @Override
-    public void returned(Member is) {
-        run(() -> protocol.returned(is));
+    public List<byte[]> recordsToKeep() {
+        return call(() -> protocol.recordsToKeep());
     }
 
     @Override

@@ -3,6 +3,7 @@ package org.consort.host.ordering;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.consort.Group;
 import org.consort.host.context.ForceAdvice;
 import org.consort.host.context.MemberContext;
 import org.consort.host.metrics.GroupCounters.Count;
@@ -21,6 +22,9 @@ public final class OrderingWatchdog {
 
     private static final Logger LOG = LoggerFactory.getLogger(OrderingWatchdog.class);
     private static final long LIMIT_NANOS = 5_000_000_000L;
+
+    /** Until then, slow disks are the likelier cause in a durable group. */
+    private static final long DISK_LIMIT_NANOS = 30_000_000_000L;
 
     private final MemberContext context;
     private final GroupState state;
@@ -88,6 +92,10 @@ public final class OrderingWatchdog {
         if (!pausing.isEmpty()) {
             return "nothing is ordered: the group waits for " + pausing + ", which announced a pause, for example to"
                     + " update a bundle. It continues when that pause ends, or after pause.limit.ms";
+        }
+        if (context.status().has(Group.Condition.Kind.DISK_FAILING)
+                || state.isDurable() && nowNanos - deliveredNanos < DISK_LIMIT_NANOS) {
+            return "nothing is ordered although submissions are waiting: check the disks of the voters";
         }
         return "nothing was ordered for " + LIMIT_NANOS / 1_000_000_000L
                 + " s although submissions are waiting, so protocol '"

@@ -30,12 +30,8 @@ public final class RecoveryPolicy {
         FOUND,
         /** Continues the group with its own copy. */
         CONTINUE,
-        /** Meets the other voters with its log. Their protocol elects the log that continues. */
-        RECOVER,
         /** Gets the state from another node, as soon as that node can admit it. */
         JOIN,
-        /** Like {@link #JOIN}, but keeps its log, which belongs to another line. */
-        QUARANTINE_AND_JOIN,
         /** Nothing, until an operator acts. */
         REFUSE
     }
@@ -59,7 +55,7 @@ public final class RecoveryPolicy {
 
         /** Whether the node gives up its copy. */
         public boolean yields() {
-            return action == Action.JOIN || action == Action.QUARANTINE_AND_JOIN;
+            return action == Action.JOIN;
         }
     }
 
@@ -119,10 +115,9 @@ public final class RecoveryPolicy {
         return copy.isMember() || copy.kind() == Kind.LOG;
     }
 
-    /** A member, or a node with a log, meets a member of another side. Only an operator's force makes a log yield to another line. */
+    /** A member, or a node with a log, meets a member of another side. A durable copy never yields to another line. */
     private static Decision decideMerge(StateCopy own, String name, StateCopy other) {
-        int forces = View.forces(other.line());
-        if (own.kind() == Kind.LOG && own.line() != other.line() && forces < Math.max(1, View.forces(own.line()))) {
+        if (own.kind() == Kind.LOG && own.line() != other.line()) {
             return new Decision(
                     Action.REFUSE,
                     name,
@@ -142,18 +137,17 @@ public final class RecoveryPolicy {
         if (own.isMember() && !prevails(other, own)) {
             return new Decision(Action.CONTINUE);
         }
-        return new Decision(
-                own.isDurable() && own.line() != other.line() ? Action.QUARANTINE_AND_JOIN : Action.JOIN,
-                name,
-                "another part of the group, with " + name + ", takes precedence");
+        return new Decision(Action.JOIN, name, "another part of the group, with " + name + ", takes precedence");
     }
 
     private static boolean areSeparateGroups(StateCopy own, StateCopy other) {
         Side ours = own.side().orElseThrow();
         Side theirs = other.side().orElseThrow();
-        return ours.origin() != theirs.origin()
-                && View.forces(own.line()) == View.forces(other.line())
-                && (own.isDurable() || ours.entries() > 0 && theirs.entries() > 0);
+        return own.isDurable()
+                || other.isDurable() && !prevails(other, own)
+                || ours.origin() != theirs.origin()
+                        && ours.entries() > 0
+                        && (theirs.entries() > 0 || isSuperseded(own, other));
     }
 
     /** A member, or a node with a log, meets only nodes that are not members. */
@@ -162,9 +156,7 @@ public final class RecoveryPolicy {
         boolean meetsLog = others.values().stream().anyMatch(copy -> copy.kind() == Kind.LOG);
         if (own.kind() == Kind.ACTIVE) {
             return new Decision(Action.CONTINUE);
-        } else if (own.isDurable()) {
-            return new Decision(own.kind() == Kind.LOG || meetsLog ? Action.RECOVER : Action.WAIT);
-        } else if (meetsLog || !unheard.equals(Unheard.NOBODY)) {
+        } else if (own.isDurable() || meetsLog || !unheard.equals(Unheard.NOBODY)) {
             return new Decision(Action.WAIT);
         }
         return winner.isEmpty()
@@ -202,7 +194,7 @@ public final class RecoveryPolicy {
         return new Decision(own.exists() ? Action.CONTINUE : Action.FOUND);
     }
 
-    /** Whether an operator has forced the group to continue without the first copy. Such a copy must take part in no election. */
+    /** Whether an operator has forced the group to continue without the first copy. */
     public static boolean isSuperseded(StateCopy copy, StateCopy other) {
         return View.forces(other.line()) > View.forces(copy.line());
     }

@@ -18,10 +18,6 @@ public record Unheard(Set<String> nodes, Set<Doubt> doubts) {
                 true,
                 "this node can't read its last view of the group (CONSORT-H410), so it does not know who"
                         + " may have the group's state: it waits for members, and does not found a group"),
-        LOG_SET_ASIDE(
-                true,
-                "this node set its log aside when the group was forced to continue without it: it waits"
-                        + " for members that have the group's log, and does not found a new group"),
         TOO_FEW_NODES(
                 true,
                 "when as many nodes as found.quorum have met, and every address has answered, the node"

@@ -4,96 +4,64 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.consort.Delivery;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.consort.Group;
+import org.consort.Group.Condition;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.ProtocolStack;
 import org.consort.View;
-import org.consort.VoterId;
 import org.consort.host.context.ForceAdvice;
-import org.consort.host.context.GroupContext;
-import org.consort.host.context.LogExtent;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.context.MembershipListener;
+import org.consort.host.context.MembershipListener.Arrival;
 import org.consort.host.log.GroupSnapshot;
+import org.consort.host.log.LocalSnapshot;
 import org.consort.host.membership.Membership;
 import org.consort.host.membership.PeerLinks;
+import org.consort.host.membership.PeerSummary;
+import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.models.MemberModels;
 import org.consort.host.modules.ProtocolStandIn;
 import org.consort.host.modules.ResolvedStack;
-import org.consort.host.network.FrameOrigin;
-import org.consort.host.network.NetworkPath;
-import org.consort.host.network.TransportAddress;
-import org.consort.host.policy.RecoveryPolicy;
-import org.consort.host.policy.RecoveryPolicy.Action;
-import org.consort.host.policy.RecoveryPolicy.Decision;
 import org.consort.host.state.GroupState;
-import org.consort.host.storage.EpochLogFiles;
+import org.consort.host.state.RetainedState;
+import org.consort.host.storage.EpochLog;
 import org.consort.host.storage.LogStorage;
-import org.consort.host.storage.SnapshotFile;
-import org.consort.host.wire.FrameKind;
-import org.consort.host.wire.RecoveryAnnouncement;
+import org.consort.host.wire.LogAnnouncement;
+import org.consort.host.wire.LogAnnouncement.Activity;
 import org.consort.host.wire.StateCopy;
-import org.consort.host.wire.StateCopy.Kind;
-import org.consort.spi.ByteReader;
-import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
-import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
-import org.consort.spi.protocol.RecoveredLog;
 import org.consort.spi.protocol.UndeliveredTail;
-import org.consort.spi.protocol.VoterSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restarts a group from its members' logs on disk. The steps follow each other in this file:
+ * Restarts this node from its log on disk, in the same way whether or not the group is running. The steps follow each other in this file:
  *
  * <ol>
- *   <li><b>Read</b> the files of the log. Every member begins here. If there are none, the recovery is over.
- *   <li><b>Restore</b> the models from the newest snapshot.
- *   <li><b>Resume</b> the protocol of the newest epoch on disk, from its records.
- *   <li><b>Find</b> the other nodes that have the log.
- *   <li><b>End</b> the old epochs: their protocols deliver what was committed, and agree on the members that continue.
- *   <li><b>Continue</b> in a new epoch with those members. The old protocols run until all of them have begun it.
+ *   <li><b>Read</b> the files. Every member begins here. If there is no log, the node joins or founds the group.
+ *   <li><b>Restore</b> the models from the snapshot, or take them over from the previous incarnation.
+ *   <li><b>Resume</b> the protocol. It follows or campaigns among the {@link Replicas}.
+ *   <li><b>Enter</b> the view, with an ordinary entry of the log.
  * </ol>
  *
- * <p>The search for a running group continues at the same time, and whichever succeeds first counts. See {@code
- * docs/internals/adr/0058-fixed-voters.md}. Group's thread.
+ * <p>A node whose log is too old <b>catches up</b> with a snapshot first. See {@code docs/internals/adr/0058-fixed-voters.md}. Group's thread.
  */
-public final class GroupRecovery implements RecoveringEpoch.Owner {
-
+public final class GroupRecovery implements MembershipListener {
     private static final Logger LOG = LoggerFactory.getLogger(GroupRecovery.class);
 
-    /** How far the recovery has come. */
-    private enum Step {
-        /** There is no log to recover from, or it is not needed any more. */
-        NOTHING,
-        /** The files are read and the models restored. */
-        READING,
-        /** The recovered machines run, and look for those of the other members. */
-        SEEKING,
-        /** The machines are closed, and another node sends a snapshot that replaces the log. */
-        CATCHING_UP,
-        /** The group runs again. The old machines serve members that have yet to see that. */
-        SERVING
-    }
-
-    /**
-     * How an epoch ended.
-     *
-     * @param view the first view of the next epoch
-     * @param changed true if the stack was changed, false if the epoch was recovered
-     */
-    private record Ending(View view, boolean changed) {}
-
-    /** What is left of a log that a snapshot replaces. */
-    private record ReplacedLog(LogExtent extent, long epoch, byte[] vote) {}
+    /** For how many suspicion timeouts a node looks for the group on another transport than its log names. */
+    private static final int REDIRECT_FACTOR = 4;
 
     private final MemberContext context;
     private final GroupState state;
@@ -101,32 +69,32 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     private final MemberModels models;
     private final LogStorage storage;
     private final PeerLinks peers;
-    private final Consumer<String> onAddress;
-    private final LogReader reader;
+    private final Replicas replicas;
+    private final TransportRedirect redirect;
+    private final long suspicionNanos;
+    private volatile long readDueNanos;
+    private boolean isReading = true;
+    private boolean hasLog;
+    private boolean isLogUnread;
 
-    private final RecoveryTransport transport;
-    private final List<RecoveringEpoch> recoveringEpochs = new ArrayList<>();
-    private final long retryNanos;
-    private Step step = Step.NOTHING;
-    private Optional<Ending> ending = Optional.empty();
+    /** Why the protocol does not run, and what its log has after the state. */
+    private String parked = "";
 
-    /** The log that this node has given up in order to join. */
-    private Optional<LogExtent> ignoredLog = Optional.empty();
-    /** The log's own stack, if the log ends with a change to a stack in memory. See {@code docs/internals/adr/0055-leaving-durable-storage.md}. */
-    private Optional<ProtocolStack> durableStack = Optional.empty();
+    private UndeliveredTail parkedTail = UndeliveredTail.NONE;
 
-    private long waitsSinceNanos = Long.MAX_VALUE;
-    private Optional<ReplacedLog> replacedLog = Optional.empty();
-    private long behindSinceNanos = Long.MAX_VALUE;
-    private long neededSinceNanos = Long.MAX_VALUE;
-    private boolean isRecoveredElsewhere;
-    /** A node on a line that was forced past this node's log; empty if none is known. */
-    private String supersededBy = "";
+    /** Present while another node's state is on its way: the records that outlive the log. */
+    private Optional<List<byte[]>> kept = Optional.empty();
 
-    private long line;
-    private long nextAnnouncementNanos = Long.MIN_VALUE;
+    private Optional<MemberId> snapshotSource = Optional.empty();
 
-    /** @param onAddress receives the addresses of former members that are found on disk */
+    /** The last index that the protocol has delivered. A state that was taken over is ahead of it at first. */
+    private long replayedIndex;
+
+    private String refusal = "";
+    private long viewNanos;
+    private String wantedTransport = "";
+    private long redirectNanos = Long.MIN_VALUE;
+
     public GroupRecovery(
             MemberContext context,
             GroupState state,
@@ -134,7 +102,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
             MemberModels models,
             LogStorage storage,
             PeerLinks peers,
-            Consumer<String> onAddress,
+            Replicas replicas,
             TransportRedirect redirect) {
         this.context = context;
         this.state = state;
@@ -142,69 +110,85 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         this.models = models;
         this.storage = storage;
         this.peers = peers;
-        this.onAddress = onAddress;
-        this.reader = new LogReader(context, storage);
-
-        this.transport = new RecoveryTransport(context, state, redirect);
-        this.retryNanos = context.settings().timing().joinRetryNanos() / 2;
+        this.replicas = replicas;
+        this.redirect = redirect;
+        this.suspicionNanos = context.settings().timing().suspicionNanos();
     }
 
     // ---- 1. read
 
     /** The first step of every member, whatever stack is configured: what counts is the stack that the group had, and the log names it. */
     public void begin() {
-        ignoredLog = context.notes().takeIgnoredLog();
-        line = ignoredLog.map(LogExtent::line).orElse(0L);
-        ignoredLog.ifPresent(log -> context.useDisk(log.disk()));
-        if (ignoredLog.isEmpty()) {
-            step = Step.READING;
-            // After all that the previous incarnation has yet to write: snapshots on one executor, and
-            // records on the other.
-            GroupContext.GroupExecutors executors = context.executors();
-            executors.transfer().execute(() -> executors.storage().execute(() -> reader.read(this::logRead)));
-        }
+        readDueNanos = context.now() + TimeUnit.SECONDS.toNanos(EpochLog.OVERDUE_SECONDS);
+        // After all that the previous incarnation has yet to write: snapshots, and then records.
+        context.executors()
+                .transfer()
+                .execute(() -> context.executors().storage().execute(this::read));
+    }
+
+    private void read() {
+        readDueNanos = Long.MAX_VALUE;
+        new LogReader(context, storage).read(found -> found.ifPresentOrElse(this::restore, () -> isReading = false));
     }
 
     // ---- 2. restore
 
-    private void logRead(Optional<LogReader.Found> found) {
-        if (found.isEmpty()) {
-            step = Step.NOTHING;
+    private void restore(LogReader.Found log) {
+        GroupSnapshot.Head head = log.head();
+        if (!context.notes().takeRedirected() && !head.stack().transport().equals(state.mainPath().transport)) {
+            wantedTransport = head.stack().transport();
             return;
         }
-        GroupSnapshot.Head newest = found.get().head();
-        if (transport.redirectIfElsewhere(newest)) {
-            return;
-        }
-        line = newest.view().line();
-        boolean usesSpare = state.retained().logFound(newest)
-                && context.group().isLogUnreadable(newest.stack().protocol());
-        state.retained().makeRoom();
-
         context.explain("this node is restoring the state of its models from its log");
-        EpochLogFiles files = found.get().files();
         LOG.info(
-                "group={} member={} log=found dir={} epoch={} index={} bytes={}",
+                "group={} member={} log=found dir={} id={} epoch={} index={} bytes={}",
                 context.name(),
                 context.self(),
                 storage.disk().where(),
-                newest.epoch(),
-                newest.lastIndex(),
-                files.bytes());
-        models.restore(
-                machines -> usesSpare
-                        ? state.retained().restore(machines)
-                        : SnapshotFile.read(
-                                storage.disk(), files.snapshotFile(), in -> GroupSnapshot.restore(in, machines)),
-                head -> restored(files, head, usesSpare),
-                e -> context.finish(End.FAILED, "the state in this node's log can't be restored: " + e));
+                Long.toHexString(head.view().line()),
+                head.epoch(),
+                head.lastIndex(),
+                log.files().bytes());
+        RetainedState retained = state.retained();
+        isLogUnread = context.group().isLogUnreadable(head.stack().protocol());
+        boolean hasLaterCopy = retained.logFound(head);
+        Optional<LocalSnapshot> own = retained.resumable().filter(copy -> hasLaterCopy);
+        Consumer<Throwable> failed =
+                e -> context.finish(End.FAILED, "the state in this node's log can't be restored: " + e);
+        if (own.isPresent()) {
+            models.restore(
+                    own.get()::restoreSpooled, count -> takeOver(log, own.get(), count), e -> startFromSnapshot());
+            return;
+        }
+        retained.makeRoom();
+        if (hasLaterCopy && isLogUnread && retained.isOnlyInMemory()) {
+            models.restore(retained::restore, spare -> restored(log, state.adoptRetained(spare)), failed);
+        } else {
+            models.restore(
+                    machines -> log.snapshot().read(in -> GroupSnapshot.restore(in, machines)),
+                    read -> restored(log, state.adopt(read)),
+                    failed);
+        }
+    }
+
+    private void takeOver(LogReader.Found log, LocalSnapshot own, int restored) {
+        if (own.handOver(state.machines(), restored)) {
+            state.retained().discard();
+            context.counters().add(Count.TRANSFERS_INCREMENTAL_RECEIVED);
+            restored(log, state.adopt(own.head()));
+        } else {
+            startFromSnapshot();
+        }
+    }
+
+    private void startFromSnapshot() {
+        state.retained().discard();
+        context.finish(End.RENEWED, "this node can't continue from the state that it had in memory");
     }
 
     // ---- 3. resume the protocol
 
-    private void restored(EpochLogFiles files, GroupSnapshot.Head head, boolean isSpare) {
-        step = Step.SEEKING;
-        Optional<String> missing = isSpare ? state.adoptRetained(head) : state.adopt(head);
+    private void restored(LogReader.Found log, Optional<String> missing) {
         if (missing.isPresent()) {
             context.finish(
                     End.FAILED,
@@ -212,539 +196,377 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
                             + ". Install what wrote the log");
             return;
         }
+        isReading = false;
+        hasLog = true;
+        wantedTransport = state.namedStack().transport();
+        redirectNanos = context.now() + (state.isOnGroupTransport() ? 0 : REDIRECT_FACTOR * suspicionNanos);
+        if (isLogUnread) {
+            storage.reopen(log.files(), 0, new ProtocolStandIn.Machine());
+            parkFailedProtocol();
+            return;
+        }
         try {
-            resume(files, head);
+            resume(log.head().view(), log.head().lastIndex(), machine -> {
+                EpochLog reopened = storage.reopen(log.files(), log.snapshot().bytes(), machine);
+                if (hasProtocolFailed()) {
+                    storage.suspend();
+                }
+                log.files().replay(machine::recovered);
+                return reopened;
+            });
         } catch (MalformedException e) {
             context.finish(
                     End.FAILED,
                     "the records in " + storage.disk().where() + " are intact, but can't be decoded: " + e.getMessage()
                             + "; was a log file deleted, or were they written by another version?");
         }
-    }
-
-    private void resume(EpochLogFiles files, GroupSnapshot.Head head) {
-        RecoveringEpoch recovering =
-                create(!context.group().isLogUnreadable(head.stack().protocol()));
-        Protocol machine = recovering.machine();
-        recovering.setLog(storage.reopen(files, machine));
-        if (!isLogUnread()) {
-            files.replay(machine::recovered);
-            start(recovering);
+        if (!state.isComplete()) {
+            context.notes().distrust(true);
         }
-        if (recovering.isReadOnly()) {
-            storage.end();
+        if (hasLog() && replayedIndex < state.lastIndex()) {
+            startFromSnapshot();
+        } else if (hasProtocolFailed() && !state.isEpochEnding()) {
+            UndeliveredTail tail = salvage();
+            parkedTail = new UndeliveredTail(tail.progress(), GroupState.copyLogEntries(tail));
+            parkFailedProtocol();
         }
-        // If this fails, it should do so before a forced change relies on it.
-        machine.salvage();
-        head.view().members().stream()
-                .flatMap(member -> TransportAddress.of(member).stream())
-                .forEach(address -> onAddress.accept(address.seenFrom(state.mainPath().transport)));
     }
 
-    private void start(RecoveringEpoch recovering) {
-        EpochStart start =
-                new EpochStart(state.epoch(), state.view(), state.lastIndex() + 1, List.of(), false, state.voters());
-        recovering.machine().resume(start, context.now());
-        recovering.returned(context.introduction(), context.now());
+    private void resume(View view, long lastIndex, Function<Protocol, EpochLog> open) {
+        replayedIndex = lastIndex;
+        viewNanos = context.now();
+        membership.resumeProtocol(
+                new EpochStart(state.epoch(), view, lastIndex + 1, List.of(), false, state.voters()), open);
     }
 
-    /** @param runs false for a machine that does nothing */
-    private RecoveringEpoch create(boolean runs) {
+    /** Resumes the protocol at the present state, with a new log. The old one stays until that is stable. */
+    private void beginLog(List<byte[]> records) {
         ResolvedStack stack = state.stack();
-        RecoveringEpoch recovering = new RecoveringEpoch(context, peers, this, state.epoch(), hasProtocolFailed());
-        MemberId voter = new MemberId(context.self().name(), context.voterId().disk());
-        recovering.setMachine(
-                runs
-                        ? context.guard().create(stack.factory(), stack.settings(), voter, recovering)
-                        : new ProtocolStandIn.Machine());
-        recoveringEpochs.add(recovering);
-        return recovering;
+        if (hasProtocolFailed() || stack.factory() instanceof ProtocolStandIn) {
+            parkFailedProtocol();
+            return;
+        }
+        resume(state.view(), state.lastIndex(), machine -> {
+            records.forEach(record -> machine.recovered(Slab.of(ByteBuffer.wrap(record)), 0, record.length));
+            return storage.open(stack.factory(), stack.settings(), machine, false)
+                    .orElseThrow();
+        });
     }
 
-    // ---- 4. find the other nodes
+    /** The protocol of this node, which is not a member yet, delivers the log up to an index. Returns false if the state includes that already. */
+    public boolean replays(long index) {
+        replayedIndex = index;
+        return index > state.lastIndex();
+    }
 
-    /** @param readySinceNanos empty if this node has no sponsor; {@link Long#MAX_VALUE} while it catches up; else since when it waits for its view */
-    public void tick(long nowNanos, Optional<Long> readySinceNanos) {
-        if (step == Step.SEEKING && context.phase() == Phase.JOINING) {
-            explain();
+    /** Continues with the next epoch, if the stack was changed before this node has become a member. */
+    public void advance() {
+        if (!hasLog() || !state.isEpochEnding()) {
+            return;
         }
-        transport.tick(nowNanos);
-        if (context.phase() != Phase.MEMBER || state.stalled().isEmpty()) {
-            neededSinceNanos = Long.MAX_VALUE;
-        } else if (state.excluded().isPresent()
-                || state.voters().ids().isEmpty()
-                        && context.voterId().disk() != context.self().incarnation()) {
-            // An excluded member can't vote, nor can one whose new log has not begun. With its log on disk, it can.
-            voterHasLog(context.self().name(), nowNanos);
-        }
-        if (ignoredLog.isPresent() && context.phase() == Phase.JOINING) {
-            rereadLogIfNotAdmitted(nowNanos, readySinceNanos);
-        }
-        if ((!recoveringEpochs.isEmpty() || hasLog()) && nowNanos >= nextAnnouncementNanos) {
-            nextAnnouncementNanos = nowNanos + retryNanos;
-            announce(nowNanos);
+        ProtocolStack before = state.stack().over("");
+        stopProtocol();
+        Optional<String> missing = state.followChange();
+        wantedTransport = state.namedStack().transport();
+        redirectNanos = Long.MIN_VALUE;
+        if (missing.isPresent()) {
+            context.finish(End.FAILED, missing.get());
+        } else if (state.stack().isInMemory()) {
+            // See docs/internals/adr/0055-leaving-durable-storage.md.
+            parked = "this node's log ends with the change to the stack '" + state.namedStack()
+                    + "', which keeps no log, so it waits for a running member. Start all nodes. If none of them is a"
+                    + " member then, continue with the state at that change, without the later entries: "
+                    + new ForceAdvice(context.name(), before).command();
+        } else if (state.isOnGroupTransport()) {
+            beginLog(List.of());
         }
     }
 
-    private void announce(long nowNanos) {
-        List<Long> epochs = recoveringEpochs.stream()
-                .filter(each -> !each.isReadOnly())
-                .map(RecoveringEpoch::epoch)
-                .toList();
-        ByteWriter body = new RecoveryAnnouncement(
-                        context.introduction(),
-                        epochs,
-                        line,
-                        state.lineage().timeline(),
-                        recoveredLog().map(RecoveredLog::base))
-                .write(new ByteWriter());
-        peers.broadcast(FrameKind.RECOVERY_ANNOUNCEMENT, body, nowNanos);
+    private void stopProtocol() {
+        membership.stopProtocol();
+        storage.suspend();
     }
 
-    /** A process announces that it has a log. Returns true if this node has to {@linkplain #beginCatchUp catch up} from there. */
-    public boolean onLogAnnounced(MemberId from, NetworkPath path, ByteReader in, long nowNanos) {
-        RecoveryAnnouncement announcement = RecoveryAnnouncement.read(in);
-        Member is = announcement.sender();
-        if (!is.id().equals(from)) {
-            throw new MalformedException("a recovery announcement of " + is.id() + " sent by " + from);
-        }
-        if (context.phase() == Phase.MEMBER
-                && !state.view().contains(from)
-                && (state.voters().ids().contains(VoterId.of(is))
-                        || state.view().member(is.name()).isPresent())) {
-            voterHasLog(is.name(), nowNanos);
-        }
+    private void parkFailedProtocol() {
+        stopProtocol();
+        parked = "this node keeps the group's log, and waits for a running member. "
+                + (isLogUnread ? "Don't restart it, because the protocol can't read the log. " : "")
+                + "If there is no member, install a corrected bundle, or continue with another durable protocol, for example: consort shell \"stack set "
+                + context.name() + " quorum storage=durable --force\"";
+    }
 
-        isRecoveredElsewhere |= announcement.base().isPresent();
-        if (recoveringEpochs.isEmpty()) {
-            return false;
+    // ---- 4. enter the view
+
+    /** Returns the node from which this one has to {@linkplain #beginTransfer catch up} now, if any. */
+    public Optional<MemberId> tick(long nowNanos) {
+        Optional<MemberId> source =
+                snapshotSource.or(() -> findSource(this::isInLaterEpoch)).or(this::trustedSource);
+        snapshotSource = Optional.empty();
+        if (context.phase() == Phase.MEMBER) {
+            // Its next incarnation reopens the log.
+            if (source.isPresent()
+                    || !context.isLeaving() && replicas.accepted().anyMatch(this::hasLeftBehind)) {
+                context.finish(End.EXCLUDED, "the group has continued without this member");
+            }
+            return Optional.empty();
         }
-        peers.lease(
-                from,
-                path,
-                is.addresses().getOrDefault(path.transport, ""),
-                nowNanos + 4 * context.settings().timing().suspicionNanos());
-        if (step == Step.SEEKING) {
-            transport.follow(is, announcement.newest());
+        if (kept.isPresent() || isSeeking() && renews()) {
+            return Optional.empty();
         }
-        // After a disk has gone back in time, one epoch can have two histories.
-        boolean isForked = step == Step.SEEKING
-                && announcement.newest() == state.epoch()
-                && announcement.base().isPresent()
-                && announcement.timeline() != state.lineage().timeline();
-        for (RecoveringEpoch recovering : recoveringEpochs) {
-            if (announcement.epochs().contains(recovering.epoch()) && !isForked) {
-                recovering.returned(is, nowNanos);
+        if (nowNanos > readDueNanos) {
+            String why =
+                    "this node waits for earlier writes to " + storage.disk().where();
+            context.status().state(Group.State.JOINING, why, new Condition(Condition.Kind.DISK_FAILING, why));
+        }
+        followTransport(nowNanos);
+        if (isSeeking() && source.isEmpty()) {
+            askForAdmission(nowNanos);
+        }
+        return source.filter(from -> isSeeking());
+    }
+
+    private boolean hasLeftBehind(LogAnnouncement other) {
+        return other.acceptedIndex() == state.lastIndex()
+                && other.viewWithout() > state.view().number();
+    }
+
+    /** Ends this incarnation if only another one can become a member. */
+    private boolean renews() {
+        Optional<MemberId> known = state.view()
+                .member(context.self().name())
+                .map(Member::id)
+                .filter(id -> !context.self().succeeds(id));
+        if (known.isPresent()) {
+            context.notes().noteIncarnation(known.get().incarnation());
+            context.finish(End.RENEWED, "the group knows this incarnation of the node, or a later one");
+        } else if (hasProtocolFailed()
+                && !context.modules().isAway(state.namedStack().protocol())
+                && replicas.accepted()
+                        .anyMatch(other -> other.copy().kind() == StateCopy.Kind.ACTIVE
+                                && other.viewWithout() > state.view().number())) {
+            context.status().forgetFailure(state.namedStack().protocol());
+            context.finish(End.RENEWED, "the group is running, so this node tries its protocol again");
+        }
+        return context.phase() == Phase.OVER;
+    }
+
+    private void askForAdmission(long nowNanos) {
+        boolean knowsAll = true;
+        for (Member member : state.view().members()) {
+            if (!member.name().equals(context.self().name())) {
+                PeerSummary peer =
+                        peers.lease(member.id(), state.mainPath(), state.addressOf(member), nowNanos + suspicionNanos);
+                knowsAll &= peer.isGone()
+                        || replicas.accepted()
+                                .anyMatch(other -> other.sender().name().equals(member.name()));
             }
         }
-        return !isForked && isBehind(announcement, nowNanos);
-    }
-
-    /** A blocked member can meet a voter that is not a member only through their logs. It ends, and its next incarnation reads its log. */
-    private void voterHasLog(String voter, long nowNanos) {
-        if (RecoveryPolicy.decide(state.describe(), voter, StateCopy.log(0)).action() == Action.RECOVER) {
-            neededSinceNanos = Math.min(neededSinceNanos, nowNanos);
-            if (nowNanos - neededSinceNanos > context.settings().timing().suspicionNanos()) {
-                context.finish(
-                        End.RENEWED,
-                        "the group can't continue (" + state.stalled() + ") without the log of " + voter
-                                + ": this member recovers from its own log");
+        long backoffNanos =
+                context.group().exclusions().waitNanos(context.self().name(), nowNanos);
+        if (!state.isOnGroupTransport()) {
+            return;
+        }
+        explain(backoffNanos);
+        if (state.hasProtocol()) {
+            // A leader removes the members that it has no contact with, so they must have been silent for as long as
+            // always.
+            boolean leads = state.protocol().leader(state.view()).equals(Optional.of(context.self()));
+            if (leads ? knowsAll || nowNanos - viewNanos > suspicionNanos : backoffNanos == 0) {
+                state.protocol().admit(context.introduction(), nowNanos);
             }
         }
     }
 
-    /** Another node has this copy. If it supersedes this node's log, the entries of a recovered group would be lost. */
-    public void onOtherCopy(MemberId node, StateCopy copy) {
-        if (isSeeking()
-                && RecoveryPolicy.isSuperseded(StateCopy.log(state.view().line()), copy)) {
-            supersededBy = node.name();
-        } else if (supersededBy.equals(node.name()) && copy.line() == line && isSeeking()) {
-            context.finish(End.RENEWED, supersededBy + " stopped before the forced change was on its disk");
+    private void explain(long backoffNanos) {
+        String waiting = backoffNanos > 0
+                ? "it was excluded too often, and joins again in " + (backoffNanos / 1_000_000_000 + 1) + " s"
+                : state.isOnDisk() ? "it is catching up" : "it is writing a snapshot";
+        String why = Stream.of(
+                        replicas.conflict().orElse(""),
+                        storage.warning(),
+                        parked,
+                        context.executors().callbacks().lag() ? "it waits for the application's callbacks" : "",
+                        state.stalled() + replicas.forceAdvice())
+                .filter(text -> !text.isEmpty())
+                .findFirst()
+                .orElse(waiting);
+        context.status()
+                .state(
+                        Group.State.JOINING,
+                        (why.equals(parked) ? "" : "this node has the group's log, but ") + why + refusal,
+                        new Condition(Condition.Kind.DISK_FAILING, storage.warning()),
+                        new Condition(Condition.Kind.OTHER_GROUP, replicas.warning()));
+    }
+
+    /** Why the search for the group has failed in a way that needs an operator; empty if it has not. */
+    public void refused(String why) {
+        refusal = why.isEmpty() ? "" : "; " + why;
+    }
+
+    /** A node runs on the transport that its log names. It tries another one for a while if a node in a later epoch is there. */
+    private void followTransport(long nowNanos) {
+        String here = state.mainPath().transport;
+        String there = replicas.accepted()
+                .filter(other -> other.copy().epoch() > state.epoch() && other.activity() != Activity.PARKED)
+                .flatMap(other -> other.sender().addresses().keySet().stream())
+                .findFirst()
+                .orElse(wantedTransport);
+        if (!there.isEmpty() && !there.equals(here) && nowNanos >= redirectNanos) {
+            redirectNanos = nowNanos + suspicionNanos;
+            String why = "the group's log continues on transport '" + there + "'";
+            if (redirect.isPossible(there)) {
+                redirect.to(there, why);
+            } else {
+                // It may not have started yet: services start in any order.
+                context.explain(why
+                        + ", which this node does not have: configure one with that name; the node waits until then");
+            }
         }
     }
 
-    /** Whether this node has lacked the beginning of another node's log for a while. Until then, a third one may send the missing entries. */
-    private boolean isBehind(RecoveryAnnouncement other, long nowNanos) {
-        Optional<RecoveredLog> own = recoveredLog();
-        if (own.isEmpty()
-                || other.base().isEmpty()
-                || other.line() != line
-                || other.newest() < state.epoch()
-                || other.newest() == state.epoch()
-                        && own.get().reaches(other.base().get())) {
-            return false;
+    /** The protocol has installed a view, and this node is not a member yet. */
+    public void installed(View view) {
+        viewNanos = context.now();
+        if (!view.contains(context.self())) {
+            state.replay(view);
+        } else if (trustedSource().isPresent()) {
+            context.finish(End.RENEWED, "this node needs the group's state in place of its own");
+        } else if (!renews()) {
+            membership.enter(view);
         }
-        behindSinceNanos = Math.min(behindSinceNanos, nowNanos);
-        return nowNanos - behindSinceNanos > context.settings().timing().suspicionNanos() / 2;
     }
 
-    /** The log of the newest epoch, if this node can send or receive a snapshot of it now. */
-    public Optional<RecoveredLog> recoveredLog() {
-        return isSeeking()
-                        && durableStack.isEmpty()
-                        && state.missingModel().isEmpty()
-                        && last().epoch() == state.epoch()
-                        && !last().isReadOnly()
-                ? last().machine().recoveredLog()
+    @Override
+    public void joined(View view, Arrival how) {
+        replicas.freeze(false);
+        context.notes().distrust(false);
+        context.group().exclusions().recordReturn(context.self().name(), context.now());
+    }
+
+    // ---- if the log is too old
+
+    /** See {@link org.consort.spi.protocol.ProtocolContext#needsSnapshot}. */
+    public void needsSnapshot(MemberId from) {
+        snapshotSource = context.phase() == Phase.MEMBER
+                ? Optional.of(from)
+                : findSource(other -> other.sender().id().equals(from));
+    }
+
+    private boolean isInLaterEpoch(LogAnnouncement other) {
+        return other.copy().epoch() > state.epoch()
+                && other.acceptedIndex() == state.lastIndex()
+                && (hasLog() || !state.stalled().isEmpty());
+    }
+
+    /** The snapshot on disk may be incomplete, or have the fault for which a model has ejected this node. */
+    private Optional<MemberId> trustedSource() {
+        return findSource(other ->
+                context.notes().isDistrusted() && hasLog() && other.copy().isMember() && state.hasProtocol());
+    }
+
+    private Optional<MemberId> findSource(Predicate<LogAnnouncement> suits) {
+        return replicas.accepted()
+                .filter(other -> other.activity() == Activity.READY
+                        && other.copy().index() >= state.lastIndex()
+                        && suits.test(other))
+                .map(LogAnnouncement::sender)
+                .filter(other -> !hasLog() || !state.addressOf(other).isEmpty())
+                .map(Member::id)
+                .findFirst();
+    }
+
+    /** Stops voting and acknowledging, because the models get another node's state. If that fails, the next incarnation reads the log again. */
+    public void beginTransfer() {
+        kept = Optional.of(state.hasProtocol() ? state.protocol().recordsToKeep() : List.of());
+        replicas.freeze(true);
+        stopProtocol();
+    }
+
+    /** Why the state that the models have received must not replace this node's log; empty if it may. */
+    public Optional<String> refusal() {
+        return hasLog() && !replicas.isOwnLogIncluded()
+                ? Optional.of("the other node's state lacks committed entries of this node's log")
                 : Optional.empty();
     }
 
-    /** Stops voting and acknowledging until {@link #caughtUp}. If that never comes, the next incarnation reads the log again. */
-    public void beginCatchUp() {
-        byte[] vote = recoveredLog().orElseThrow().voteRecord();
-        last().machine().deliverCommitted();
-        replacedLog = Optional.of(new ReplacedLog(extent(), state.epoch(), vote));
-        ending = Optional.empty();
-        durableStack = Optional.empty();
-        step = Step.CATCHING_UP;
-        storage.end();
-        close();
-    }
-
-    /** The models have another node's state, to which this record of the protocol belongs. The old log stays until the new one is stable. */
-    public void caughtUp(byte[] checkpoint) {
-        ReplacedLog old = replacedLog.orElseThrow();
+    /** The models have another node's state, to which this record of the protocol belongs. */
+    public void caughtUp(byte[] snapshotRecord) {
+        List<byte[]> records = new ArrayList<>(List.of(snapshotRecord));
+        if (replicas.own().epoch() == state.epoch()) {
+            records.addAll(kept.orElseThrow());
+        }
         LOG.info(
                 "group={} member={} log=caught-up epoch={} index={}",
                 context.name(),
                 context.self(),
                 state.epoch(),
                 state.lastIndex());
-        if (!isSuperseded(old.extent())) {
-            preserve(old.extent());
-        }
-        step = Step.SEEKING;
-        beginLog(old.epoch() == state.epoch() ? List.of(checkpoint, old.vote()) : List.of(checkpoint));
-        storage.closeOlder();
-    }
-
-    /** A node whose forced line has replaced the log of this node; empty if none is known. */
-    public String supersededBy() {
-        return isSeeking() ? supersededBy : "";
-    }
-
-    public boolean isCatchingUp() {
-        return step == Step.CATCHING_UP;
-    }
-
-    private void explain() {
-        RecoveringEpoch present = last();
-        String refusal = context.notes().refusal();
-        if (refusal.isEmpty() && !supersededBy.isEmpty()) {
-            refusal = "the group was forced to continue without it. This node waits until " + supersededBy
-                    + " can admit it. If the forced group is lost, restart this node";
-        }
-        if (!refusal.isEmpty()) {
-            context.explain("this node has the group's log up to epoch " + present.epoch() + ", but " + refusal);
-            return;
-        }
-        if (present.isReadOnly()) {
-            context.explain("this node keeps the group's log, and waits for a running member. "
-                    + (isLogUnread() ? "Don't restart it, because the protocol can't read the log. " : "")
-                    + "If there is no member, install a corrected bundle, or continue with another durable protocol, for example: consort shell \"stack set "
-                    + context.name() + " quorum storage=durable --force\"");
-            return;
-        }
-        if (durableStack.isPresent()) {
-            context.explain("this node's log ends with the change to the stack '" + state.namedStack()
-                    + "', which keeps no log, so it waits for a running member. Start all nodes. If none of them is a"
-                    + " member then, continue with the state at that change, without the later entries: "
-                    + new ForceAdvice(context.name(), durableStack.get()).command());
-            return;
-        }
-        context.explain("this node has the group's log up to epoch " + present.epoch()
-                + " and is recovering the group with the other nodes that have it: "
-                + (present.stalled().isEmpty() ? "" : present.stalled() + "; ")
-                + "it does not found a new group while it has this log. A node that is back without its log has not"
-                + " returned. "
-                + new ForceAdvice(context.name(), state.namedStack()).text(Set.of(), Set.of()));
-    }
-
-    // ---- 5. end the old epochs
-
-    /** Handles a frame of an epoch. Returns true if it was for one of the recovered machines. */
-    public boolean frame(FrameOrigin frame, Slab slab, int offset, int length) {
-        for (int i = 0; i < recoveringEpochs.size(); i++) {
-            RecoveringEpoch recovering = recoveringEpochs.get(i);
-            if (frame.epoch() == (int) recovering.epoch()) {
-                if (supersededBy.isEmpty() || step == Step.SERVING) {
-                    recovering.frame(frame.from(), slab, offset, length);
-                }
-                return true;
+        kept = Optional.empty();
+        parked = "";
+        parkedTail = UndeliveredTail.NONE;
+        isLogUnread = false;
+        wantedTransport = "";
+        replicas.freeze(false);
+        try {
+            if (!renews()) {
+                beginLog(records);
+                context.notes().distrust(false);
             }
-        }
-        return false;
-    }
-
-    public void burstEnd(long nowNanos) {
-        for (int i = 0; i < recoveringEpochs.size(); i++) {
-            recoveringEpochs.get(i).burstEnd(nowNanos);
-        }
-    }
-
-    public void deadline(long nowNanos) {
-
-        for (int i = 0; i < recoveringEpochs.size(); i++) {
-            recoveringEpochs.get(i).deadline(nowNanos);
-        }
-    }
-
-    public long nextDeadlineNanos() {
-        long next = Long.MAX_VALUE;
-        for (int i = 0; i < recoveringEpochs.size(); i++) {
-            next = Math.min(next, recoveringEpochs.get(i).nextDeadlineNanos());
-        }
-        return next;
-    }
-
-    @Override
-    public void deliver(RecoveringEpoch by, Block block, long firstIndex) {
-        if (block.level() == Delivery.ATOMIC && ending.isEmpty()) {
-            state.replay(block, firstIndex, by.epoch());
-            ResolvedStack before = state.stack();
-            if (state.followChange()) {
-                durableStack = Optional.of(before.over(""))
-                        .filter(stack -> state.stack().isInMemory());
-                ending = Optional.of(new Ending(state.view(), true));
-            }
-        }
-    }
-
-    @Override
-    public void installed(RecoveringEpoch by, View view) {
-        if (ending.isEmpty()) {
-            state.replay(view);
-        }
-    }
-
-    @Override
-    public void voters(VoterSet voters) {
-        if (ending.isEmpty()) {
-            state.replay(voters);
-        }
-    }
-
-    @Override
-    public void overwrites(boolean areCommitted) {
-        storage.preserve(line, areCommitted);
-    }
-
-    @Override
-    public void ended(RecoveringEpoch by, View view) {
-        if (ending.isEmpty()) {
-            ending = Optional.of(new Ending(view, false));
-        }
-    }
-
-    /** True between the last entry of an epoch and {@link #advance}. */
-    public boolean isEnding() {
-        return ending.isPresent();
-    }
-
-    // ---- 6. continue in a new epoch
-
-    /** Continues with the next epoch if the current one has ended. Returns true if it did. */
-    public boolean advance() {
-        if (ending.isEmpty()) {
-            return false;
-        }
-        View next = ending.get().view();
-        boolean changed = ending.get().changed();
-        ending = Optional.empty();
-        if (!last().isReadOnly()) {
-            last().machine().stop().forEach(block -> block.slab().release());
-        }
-        state.advanceEpoch();
-        storage.end();
-        if (!state.isOnGroupTransport()) {
-            transport.followLog();
-        } else if (changed && durableStack.isPresent()) {
-            // The group may have ordered entries since, or may still be running.
-            LOG.info("group={} member={} log=ends stack=\"{}\"", context.name(), context.self(), state.namedStack());
-        } else if (changed) {
-            beginLog(List.of());
-        } else if (next.contains(context.self())) {
-            step = Step.SERVING;
-            LOG.info("group={} member={} log=resumed epoch={}", context.name(), context.self(), state.epoch());
-            membership.resume(next);
-        } else {
-            state.replay(next);
-            beginLog(List.of());
-        }
-        return true;
-    }
-
-    /**
-     * Recovers the present epoch, which began without this incarnation, and of which this node has no log yet.
-     *
-     * @param records none if this node has followed the previous epoch to its end
-     */
-    private void beginLog(List<byte[]> records) {
-        ResolvedStack stack = state.stack();
-        RecoveringEpoch recovering = create(!hasProtocolFailed());
-        if (recovering.isReadOnly()) {
-            return;
-        }
-        Protocol machine = recovering.machine();
-        storage.open(stack.factory(), stack.settings(), machine, records.isEmpty())
-                .ifPresent(recovering::setLog);
-        records.forEach(record -> machine.recovered(Slab.of(ByteBuffer.wrap(record)), 0, record.length));
-        start(recovering);
-        nextAnnouncementNanos = context.now();
-        behindSinceNanos = Long.MAX_VALUE;
-    }
-
-    /** Every member of the view has durably begun the current epoch, so the old machines are not needed any more. */
-    public void retire() {
-        close();
-        step = Step.NOTHING;
-    }
-
-    public void close() {
-        recoveringEpochs.forEach(recovering -> recovering.machine().close());
-        recoveringEpochs.clear();
-    }
-
-    // ---- if the group is running already
-
-    /**
-     * A running group admits this node. The node joins with a new incarnation, since the current one may have been in a
-     * view meanwhile, as a recovered member. Returns true if this member ends for that.
-     */
-    public boolean yieldToRunningGroup() {
-        if (step != Step.SEEKING) {
-            return false;
-        }
-        if (ending.isEmpty() && !last().isReadOnly()) {
-            last().machine().deliverCommitted();
-        }
-        if (context.phase() == Phase.JOINING) {
-            rejoin("the group is running; this node joins it");
-        }
-        return true;
-    }
-
-    /** The next incarnation joins without the log, but with the state that this one has recovered from it. */
-    private void rejoin(String why) {
-        if (ending.isEmpty() && state.isDurable() && !last().isReadOnly()) {
-            state.retained().retain(state, line);
-        }
-        context.notes().ignoreLog(extent());
-        context.finish(End.RENEWED, why);
-    }
-
-    private LogExtent extent() {
-        LogExtent known = state.logExtent(line, ending.isEmpty() ? salvage() : UndeliveredTail.NONE);
-        return isLogUnread()
-                ? new LogExtent(known.disk(), line, known.timeline(), known.committedIndex(), Long.MAX_VALUE - 1)
-                : known;
-    }
-
-    /** Whether this node may join a group of this line, and what happens to its log. */
-    public Decision onJoining(long otherLine) {
-        return RecoveryPolicy.decide(describe(), "its sponsor", new StateCopy(Kind.ACTIVE, false, otherLine, 0, 0));
-    }
-
-    /**
-     * This member comes into the group by joining. Its old log may be deleted only if the group's history contains all of it. Otherwise it may be the
-     * last copy of acknowledged entries.
-     */
-    public void archiveIfSuperseded(long joined) {
-        ignoredLog.ifPresent(log -> {
-            if (onJoining(joined).action() != Action.JOIN) {
-                storage.setAside(line, "the group was forced to continue without this node's log");
-            } else if (isSuperseded(log)) {
-                if (state.stack().isInMemory()) {
-                    storage.dropAll();
-                }
-            } else if (state.stack().isInMemory()) {
-                storage.setAside(line, "the group has continued in memory without the last entries of this node's log");
-            } else {
-                preserve(log);
-            }
-        });
-    }
-
-    private boolean isSuperseded(LogExtent log) {
-        return state.lineage().contains(log.timeline(), log.lastIndex());
-    }
-
-    private void preserve(LogExtent log) {
-        storage.preserve(line, !state.lineage().contains(log.timeline(), log.committedIndex()));
-    }
-
-    /**
-     * Ends this member if no other member admits it for a long time, so that the next incarnation reads the log again.
-     * The group that it was to join may be gone, or unable to continue even to admit it, and then the log may be
-     * needed.
-     */
-    private void rereadLogIfNotAdmitted(long nowNanos, Optional<Long> readySinceNanos) {
-        long limit = (isRecoveredElsewhere && readySinceNanos.isEmpty() ? 1 : 4)
-                * context.settings().timing().suspicionNanos();
-        long waits = readySinceNanos.orElse(Math.min(waitsSinceNanos, nowNanos));
-        waitsSinceNanos = waits;
-        if (waits != Long.MAX_VALUE && nowNanos - waits >= limit) {
-            context.finish(End.RENEWED, "no member is admitting this node any more; it reads its log again");
+        } catch (MalformedException e) {
+            context.finish(End.RENEWED, "the snapshot can't replace this node's log: " + e.getMessage());
         }
     }
 
     // ---- if an operator forces the group
 
-    /** What the log of this node has after the entries that it could recover. */
+    /** What the log of this node has after its state. */
     public UndeliveredTail salvage() {
-        return durableStack.isPresent()
-                ? UndeliveredTail.NONE
-                : last().machine().salvage();
+        return state.hasProtocol() ? state.protocol().salvage() : parkedTail;
     }
 
-    /** An operator forces the group to continue in this view, with what this node has. */
-    public void continueForced(View forced) {
-        if (isLogUnread()) {
-            storage.keepCopy(line, "the group was forced to continue although the protocol can't read this node's log");
+    /** This node is about to begin the log of a new group. */
+    public void closeLog() {
+        stopProtocol();
+        if (isLogUnread) {
+            storage.keepCopy();
         }
-        ending = Optional.of(new Ending(forced, false));
     }
 
-    // ---- how far the recovery has come
+    /** The group was forced to continue with another node's log. */
+    public void abandonLog() {
+        new LogReader(context, storage).abandon();
+    }
+
+    // ---- how far the restart has come
 
     /** Whether this node has a log of a protocol that has failed. That protocol only reads it. */
     public boolean hasProtocolFailed() {
-        return step == Step.SEEKING
+        return hasLog()
                 && context.status().failureOf(state.stack().factory().type()).isPresent();
     }
 
     /** Whether this node's log may have entries after its state that a failed protocol can't read. */
     public boolean isLogUnread() {
-        return step == Step.SEEKING && last().isReadOnly() && last().isUnread();
+        return hasLog() && isLogUnread;
     }
 
     /** True until this node knows what it has on disk. Meanwhile it does not look for the group. */
     public boolean isReading() {
-        return step == Step.READING;
+        return isReading;
     }
 
     /** True if this node is in no group but has the log of one, so that it must not found another. */
     public boolean hasLog() {
-        return context.phase() == Phase.JOINING
-                && (step == Step.SEEKING || step == Step.CATCHING_UP || ignoredLog.isPresent());
+        return context.phase() == Phase.JOINING && hasLog;
     }
 
-    /** True while this node looks for members that have the group's log, too. */
+    /** Like {@link #hasLog}, and the models have the state of that log. */
     public boolean isSeeking() {
-        return context.phase() == Phase.JOINING && step == Step.SEEKING && ending.isEmpty();
+        return hasLog() && kept.isEmpty() && !state.isEpochEnding();
     }
 
-    /** True if this member came into the group by recovery, and other members may still need its old machines. */
-    public boolean isServing() {
-        return step == Step.SERVING;
-    }
-
-    /** What this node has while it is not a member. That may be a log that it has given up in order to join. */
+    /** What this node has while it is not a member. */
     public StateCopy describe() {
-        return line == 0 ? state.retained().describe() : StateCopy.log(line);
-    }
-
-    private RecoveringEpoch last() {
-        return recoveringEpochs.get(recoveringEpochs.size() - 1);
+        return hasLog() ? replicas.own() : state.retained().describe();
     }
 }

@@ -7,7 +7,6 @@ import java.util.function.Consumer;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.log.GroupSnapshot;
-import org.consort.host.policy.Unheard.Doubt;
 import org.consort.host.runtime.DiskInUseException;
 import org.consort.host.storage.CorruptLogException;
 import org.consort.host.storage.EpochLogFiles;
@@ -26,7 +25,7 @@ final class LogReader {
     private static final long RETRY_NANOS = 5_000_000_000L;
 
     /** What was read of one epoch log. */
-    public record Found(EpochLogFiles files, GroupSnapshot.Head head) {}
+    public record Found(EpochLogFiles files, SnapshotFile.Checked snapshot, GroupSnapshot.Head head) {}
 
     private final MemberContext context;
 
@@ -43,15 +42,15 @@ final class LogReader {
         try {
             OptionalLong disk = storage.owner().check(storage.disk());
             EpochLogFiles files = LogFiles.read(storage.disk()).orElse(null);
-            Optional<Found> found = files == null
-                    ? Optional.empty()
-                    : Optional.of(new Found(
-                            files, SnapshotFile.read(storage.disk(), files.snapshotFile(), GroupSnapshot::readHead)));
+            Optional<Found> found = files == null ? Optional.empty() : Optional.of(found(files));
             if (disk.isEmpty() && !found.isEmpty()) {
                 throw new CorruptLogException(storage.disk(), "the file 'owner' is missing");
             }
+            if (storage.disk().names().contains(LogFiles.ABANDONED)) {
+                context.execute(this::abandon);
+                return;
+            }
             disk.ifPresent(context::useDisk);
-            context.notes().doubt(Doubt.LOG_SET_ASIDE, found.isEmpty() && LogFiles.hasSetAside(storage.disk()));
             context.notes().hasBackup(storage.disk().names().contains(LogFiles.BACKUP));
             context.execute(() -> then.accept(found));
         } catch (DiskInUseException e) {
@@ -68,5 +67,26 @@ final class LogReader {
                     "the log of this node in " + storage.disk().where() + " can't be read: " + e
                             + "; make sure that the directory is readable, then start the node again"));
         }
+    }
+
+    private Found found(EpochLogFiles files) throws IOException {
+        SnapshotFile.Checked snapshot = SnapshotFile.check(storage.disk(), files.snapshotFile());
+        return new Found(files, snapshot, snapshot.read(GroupSnapshot::readHead));
+    }
+
+    /** Ends this member, and all later ones with this log. Together with other nodes, they could continue the old group beside the forced one. */
+    void abandon() {
+        context.executors().storage().execute(() -> {
+            try {
+                LogFiles.touch(storage.disk(), LogFiles.ABANDONED);
+            } catch (IOException e) {
+                LOG.error(
+                        "CONSORT-H405 group={} the log can't be marked as abandoned: {}", context.name(), e.toString());
+            }
+        });
+        context.finish(
+                End.FAILED,
+                "the group was forced to continue at another node, with a new group ID. When that node accepts writes, stop all others, and move "
+                        + storage.disk().where() + " away");
     }
 }

@@ -60,7 +60,7 @@ public final class TransportRedirect {
         opening = false;
         if (context.phase() == Phase.JOINING && !hasSponsor.getAsBoolean()) {
             context.status().setTransport(transport);
-            context.notes().keepForRedirect();
+            context.notes().redirected();
             context.finish(
                     End.MOVED,
                     why + "; this node looks for the group on '" + transport + "' now, not on '"

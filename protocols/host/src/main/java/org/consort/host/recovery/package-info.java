@@ -1,5 +1,5 @@
 /**
- * Restarts a group that has stopped: from the logs on disk, or from the copies that remain in memory.
+ * Restarts a node from its log on disk, and a group in memory from the copies that remain in memory.
  *
  * <p>Read {@link org.consort.host.recovery.GroupRecovery} first.
  */

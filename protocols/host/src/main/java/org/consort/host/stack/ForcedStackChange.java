@@ -50,7 +50,8 @@ import org.slf4j.LoggerFactory;
  * A stack change that an operator forces on a group whose protocol can't order anything any more. The member that
  * received the command asks all members that it can reach how much of the log they hold. The one with the longest log
  * delivers it, ends its epoch, and continues alone on a line that prevails over every line that was forced less often.
- * The others find that line and rejoin. Only that one step, at one member, changes anything: whichever member dies
+ * The others find that line and rejoin.
+ * For a durable group, that line is a new group ID: the others stop, and join when an operator has moved their logs away. Only that one step, at one member, changes anything: whichever member dies
  * before it, the group is as it was. Group's thread.
  */
 public final class ForcedStackChange {
@@ -99,6 +100,9 @@ public final class ForcedStackChange {
     private final RemainingCopies remainingCopies;
     private @Nullable Task task;
 
+    /** Of the last forced change to which this node has offered its copy. */
+    private Optional<Long> offeredToken = Optional.empty();
+
     public ForcedStackChange(
             MemberContext context,
             GroupState state,
@@ -140,12 +144,6 @@ public final class ForcedStackChange {
             settle(outcome, refused("this node is already forcing another change; wait for its outcome"));
             return;
         }
-        if (how != Force.EVEN_IF_ORDERING && !recovery.supersededBy().isEmpty()) {
-            settle(
-                    outcome,
-                    refused(recovery.supersededBy() + " has newer state, from a forced change: force it there"));
-            return;
-        }
         ProtocolStack stack = context.security().inner(wanted, currentTransport());
         if (!stack.transport().equals(currentTransport())) {
             settle(
@@ -182,7 +180,7 @@ public final class ForcedStackChange {
         ByteWriter ask = new ForceFrame.Ask(begun.token, state.view().line(), begun.submissionsWait, begun.stack)
                 .write(new ByteWriter());
         for (Peer peer : peers.all()) {
-            boolean asks = peer.isMember() || recovery.isSeeking();
+            boolean asks = peer.isMember() || state.isDurable();
             if (asks && peer.isOutboundUp() && !peer.hasCrashed()) {
                 begun.asked.add(peer.id);
                 sender.send(peer.id, FrameKind.FORCE, ask, context.now());
@@ -204,19 +202,15 @@ public final class ForcedStackChange {
 
     private StateCopy describe() {
         Kind ofMember = state.stalled().isEmpty() && !hasStopped() ? Kind.ACTIVE : Kind.BLOCKED;
-        UndeliveredTail tail = undeliveredTail();
+        UndeliveredTail tail = recovery.salvage();
         return new StateCopy(
                 recovery.isSeeking() ? Kind.LOG : ofMember,
                 state.isDurable(),
                 state.view().line(),
                 state.epoch(),
-                recovery.isSeeking() ? state.logExtent(0, tail).lastIndex() : state.lastIndex(),
+                state.lastIndex(),
                 tail.progress(),
                 Optional.empty());
-    }
-
-    private UndeliveredTail undeliveredTail() {
-        return recovery.isSeeking() ? recovery.salvage() : state.protocol().salvage();
     }
 
     /** A message from a member of this view about a forced change. */
@@ -241,6 +235,12 @@ public final class ForcedStackChange {
             offered(now, from.id, offer);
         } else if (frame instanceof Done done) {
             conclude(now, done);
+        }
+        if (frame instanceof Done done
+                && done.why().isEmpty()
+                && offeredToken.equals(Optional.of(done.token()))
+                && state.isDurable()) {
+            recovery.abandonLog();
         }
     }
 
@@ -284,12 +284,11 @@ public final class ForcedStackChange {
     }
 
     private Offer offer(long token, ProtocolStack stack, MemberId by) {
-        return new Offer(
-                token,
-                describe(),
-                hasStopped(),
-                recovery.isLogUnread(),
-                refusal(stack, by).orElse(""));
+        Optional<String> refusal = refusal(stack, by);
+        if (refusal.isEmpty()) {
+            offeredToken = Optional.of(token);
+        }
+        return new Offer(token, describe(), hasStopped(), recovery.isLogUnread(), refusal.orElse(""));
     }
 
     private long timeoutNanos() {
@@ -364,20 +363,18 @@ public final class ForcedStackChange {
         }
         View before = state.view();
         long line = state.newLine(go.isAutomatic());
-        int salvaged = membership.salvage(undeliveredTail(), line, recovery.isSeeking());
+        int salvaged = membership.salvage(recovery.salvage(), line, recovery.isSeeking());
         long last = state.lastIndex();
         Set<String> names = new TreeSet<>();
         List.of(before, state.view()).forEach(view -> view.members().forEach(member -> names.add(member.name())));
         View view = state.viewAlone(line);
         long epoch = state.epoch() + 1;
         stackChange.forget();
-        if (recovery.isSeeking()) {
-            state.forceStack(go.stack());
-            recovery.continueForced(view);
-        } else {
-            context.counters().add(Count.FORCED);
-            membership.force(go.stack(), view);
+        if (recovery.hasLog()) {
+            recovery.closeLog();
         }
+        context.counters().add(Count.FORCED);
+        membership.force(go.stack(), view);
         log(
                 go,
                 context.name(),
@@ -388,7 +385,11 @@ public final class ForcedStackChange {
                 salvaged,
                 before.members(),
                 go.stack());
-        return new Done(go.token(), view.line(), epoch, last, List.copyOf(names), "");
+        Done done = new Done(go.token(), view.line(), epoch, last, List.copyOf(names), "");
+        if (state.isDurable()) {
+            peers.all().forEach(peer -> send(peer.id, done));
+        }
+        return done;
     }
 
     private static void log(Go go, Object... facts) {
@@ -401,8 +402,7 @@ public final class ForcedStackChange {
         } else {
             LOG.warn(
                     "CONSORT-H302 group={} member={} FORCED line={} epoch={} index={} salvaged={} previous={}"
-                            + " stack=\"{}\": entries that only other members had are lost, unless those members return"
-                            + " and save them in their divergence files",
+                            + " stack=\"{}\": entries that only other members had are not in the new line",
                     facts);
         }
     }

@@ -13,9 +13,7 @@ import org.consort.Group;
 import org.consort.Member;
 import org.consort.ProtocolStack;
 import org.consort.View;
-import org.consort.host.context.LogExtent;
 import org.consort.host.context.MemberContext;
-import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.epochs.Epochs;
 import org.consort.host.epochs.StackValidator;
@@ -39,7 +37,6 @@ import org.consort.host.wire.StateCopy.Kind;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.Settings;
-import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.UndeliveredTail;
@@ -128,9 +125,19 @@ public final class GroupState implements GroupSnapshot.Source {
         return applier.models();
     }
 
+    /** See {@link org.consort.spi.model.StateMachine#isComplete}. */
+    public boolean isComplete() {
+        return machines().all().stream().allMatch(model -> model.machine().isComplete());
+    }
+
     /** Whether the log is kept on disk. */
     public boolean isDurable() {
         return storage.isDurable();
+    }
+
+    /** Whether the log of the present epoch has begun on disk. */
+    public boolean isOnDisk() {
+        return storage.isDurable() && storage.hasBegun();
     }
 
     @Override
@@ -153,10 +160,11 @@ public final class GroupState implements GroupSnapshot.Source {
                         head(levels().only(name), new SubmissionIds(), List.of()), Map.of(name, part)));
     }
 
-    /** Describes the state of this member. */
+    /** Describes the state of this member, or of a node that has restarted from its log. */
     public StateCopy describe() {
         Kind kind = stalled.isEmpty() && excluded.isEmpty() ? Kind.ACTIVE : Kind.BLOCKED;
-        return new StateCopy(kind, isDurable(), view().line(), epoch(), lastIndex());
+        return new StateCopy(
+                context.phase() == Phase.JOINING ? Kind.LOG : kind, isDurable(), view().line(), epoch(), lastIndex());
     }
 
     /** Copies what the protocol of a group in memory holds beyond the present state, and appends the last applied index to its progress. */
@@ -184,16 +192,13 @@ public final class GroupState implements GroupSnapshot.Source {
         }
     }
 
-    private static List<UndeliveredTail.Entry> copyLogEntries(UndeliveredTail borrowed) {
+    public static List<UndeliveredTail.Entry> copyLogEntries(UndeliveredTail borrowed) {
         List<UndeliveredTail.Entry> entries = new ArrayList<>();
         for (UndeliveredTail.Entry entry : borrowed.entries()) {
             if (!(entry instanceof UndeliveredTail.Ordered ordered)) {
                 entries.add(entry);
             } else if (ordered.block().level() == Delivery.ATOMIC) {
-                Block block = ordered.block();
-                Slab bytes = Slab.copyOf(block.bytes());
-                entries.add(new UndeliveredTail.Ordered(
-                        new Block(block.origin(), block.level(), block.entries(), bytes, 0, block.length())));
+                entries.add(new UndeliveredTail.Ordered(ordered.block().copy()));
             }
         }
         return entries;
@@ -202,21 +207,6 @@ public final class GroupState implements GroupSnapshot.Source {
     /** Identifies the present state. */
     public LogPosition position() {
         return new LogPosition(epoch(), lastIndex(), lineage().history());
-    }
-
-    /** Describes this node's log, which has this tail after the present state. */
-    public LogExtent logExtent(long line, UndeliveredTail tail) {
-        long index = lastIndex();
-        long lastMessage = index;
-        for (UndeliveredTail.Entry entry : tail.entries()) {
-            if (!(entry instanceof UndeliveredTail.Ordered ordered)) {
-                index++;
-            } else if (ordered.block().level() == Delivery.ATOMIC) {
-                index += ordered.block().entries();
-                lastMessage = index;
-            }
-        }
-        return new LogExtent(context.voterId().disk(), line, lineage().timeline(), lastIndex(), lastMessage);
     }
 
     /** Becomes true when a model finds that this member's state can't be trusted. */
@@ -270,6 +260,11 @@ public final class GroupState implements GroupSnapshot.Source {
 
     public Protocol protocol() {
         return epochs.protocol().orElseThrow();
+    }
+
+    /** True at a member, and at a node that has resumed the protocol from its log. */
+    public boolean hasProtocol() {
+        return epochs.machine() != null;
     }
 
     /** This member's ordinal in the view. */
@@ -426,22 +421,12 @@ public final class GroupState implements GroupSnapshot.Source {
     /** Applies a block that was ordered before this node became a member. Returns the reason if this node can't follow from there. */
     public Optional<String> replay(Block block) {
         applier.deliver(block, lastIndex() + 1, adoptedEpoch);
-        Optional<StackVote.Decision.Change> decided = vote.takeDecided();
-        if (decided.isEmpty()) {
-            return Optional.empty();
-        }
-        adoptedEpoch++;
-        return adoptStack(decided.get().stack()).or(this::otherTransport);
+        return vote.decided().isEmpty() ? Optional.empty() : followChange().or(this::otherTransport);
     }
 
-    /** Applies a block that a protocol delivers while the group is recovered from disk. {@link #followChange} has to follow. */
+    /** Applies a block of a backup. */
     public void replay(Block block, long firstIndex, long epoch) {
         applier.deliver(block, firstIndex, epoch);
-    }
-
-    /** Applies a change of the voters while the group is recovered from disk. */
-    public void replay(VoterSet voters) {
-        epochs.setVoters(voters);
     }
 
     /** Applies a view without this node. */
@@ -460,17 +445,17 @@ public final class GroupState implements GroupSnapshot.Source {
                 : Optional.of("the group runs on transport '" + transport + "' now");
     }
 
-    /** Takes over another stack if the log has decided so. Returns true if it did; the epoch is over then. */
-    public boolean followChange() {
-        Optional<StackVote.Decision.Change> decided = vote.takeDecided();
-        decided.flatMap(made -> adoptStack(made.stack())).ifPresent(lost -> context.finish(End.FAILED, lost));
-        decided.ifPresent(made -> applier.moved(made.moved(view())));
-        return decided.isPresent();
+    /** Takes over the stack that the log has decided on, for the next epoch. Returns the reason if this node can't. */
+    public Optional<String> followChange() {
+        StackVote.Decision.Change change = vote.takeDecided().orElseThrow();
+        adoptedEpoch++;
+        applier.moved(change.moved(view()));
+        return adoptStack(change.stack());
     }
 
-    /** The epoch that this node follows without being a member is over. */
-    public void advanceEpoch() {
-        adoptedEpoch++;
+    /** See {@link org.consort.spi.protocol.ProtocolContext#termBegins}. */
+    public void termBegins(long term) {
+        lineage().termBegins(lastIndex() + 1, epoch(), term);
     }
 
     private Optional<String> adoptStack(ProtocolStack on) {

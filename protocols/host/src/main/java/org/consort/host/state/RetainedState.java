@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * The state that this node had as a member, from when it starts to rejoin until it is a member. If no node is left that
  * is in the group, the one that has retained most continues with it. See {@code docs/internals/adr/0041-retained-state.md}.
  * It is also the state from which the node continues if a member sends it the entries that it has missed ({@code
- * docs/internals/adr/0047-incremental-rejoin.md}). A node with a log on disk keeps a copy only for that purpose.
+ * docs/internals/adr/0047-incremental-rejoin.md}). A node with a log on disk keeps a copy so that it need not read its snapshot again.
  *
  * <p>Group's thread; the state itself is written and read on the transfer executor.
  */
@@ -131,36 +131,30 @@ public final class RetainedState {
      * @param nextLine of the group that the node joins next, if all goes well. If that is another one than now, the member itself saves what only it has
      */
     public void retain(GroupState of, long nextLine) {
-        if (of.findView().isEmpty()) {
-            return;
-        }
-        if (!of.isDurable()) {
+        if (of.findView().isPresent() && !of.isDurable()) {
             remember(of, nextLine);
-            take(of, false);
-        } else if (index == 0) {
             take(of, false);
         }
     }
 
     /**
      * Retains the state of a member that ends without yielding to another one, in case no other node has all its entries. The member may end
-     * in the middle of a stack change, so this node rejoins with a full transfer.
+     * in the middle of a stack change, so a node without a log rejoins with a full transfer.
      *
      * @param hasProtocolFailed then a durable group's state may not be on disk yet
      */
     public void retainAsFallback(GroupState of, boolean hasProtocolFailed) {
-        boolean isOnDisk = of.isDurable() && !hasProtocolFailed;
-        // A blocked member depends on its log next, which the protocol may fail to read. One that yields has a copy.
-        if (index != 0 || isOnDisk && (of.stalled().isEmpty() || copy != null)) {
+        if (index != 0) {
             return;
         }
         try {
-            remember(of, of.view().line());
-            if (isOnDisk) {
-                preferLog();
+            if (!of.isDurable() || hasProtocolFailed) {
+                remember(of, of.view().line());
+                take(of, of.isDurable());
+                requireFullTransfer();
+            } else if (!of.isEpochEnding() && of.missingModel().isEmpty()) {
+                take(of, false);
             }
-            take(of, of.isDurable());
-            requireFullTransfer();
         } catch (RuntimeException | Error e) {
             // The member has to end, even if a model can't take a snapshot.
             failed(copy, e);
@@ -196,9 +190,7 @@ public final class RetainedState {
                 MemoryShare.STATE.of(host.environment().heapBytes()),
                 this::failed);
         copy = taken;
-        boolean isComplete =
-                of.machines().all().stream().allMatch(model -> model.machine().isComplete());
-        position = isComplete ? of.position() : LogPosition.NONE;
+        position = of.isComplete() ? of.position() : LogPosition.NONE;
         distrusted = of.distrusted();
         taken.take(of.machines());
     }
@@ -218,22 +210,18 @@ public final class RetainedState {
     /**
      * This node has a log that begins with this snapshot, and takes precedence over a spare copy.
      *
-     * @return whether there is a spare copy of a later state in that log
+     * @return whether there is a copy of the same or a later state in that log
      */
     public boolean logFound(GroupSnapshot.Head snapshot) {
-        LocalSnapshot spare = copy;
-        if (!isSpare || spare == null) {
-            return false;
+        if (isSpare) {
+            index = 0;
+            others = Set.of();
         }
-        preferLog();
-        return line == snapshot.view().line()
-                && epoch == snapshot.epoch()
-                && spare.head().lastIndex() > snapshot.lastIndex();
-    }
-
-    private void preferLog() {
-        index = 0;
-        others = Set.of();
+        LocalSnapshot own = copy;
+        return own != null
+                && own.head().view().line() == snapshot.view().line()
+                && own.head().epoch() == snapshot.epoch()
+                && own.head().lastIndex() >= snapshot.lastIndex();
     }
 
     // ---- continuing from the copy

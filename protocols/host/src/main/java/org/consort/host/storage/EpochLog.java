@@ -3,6 +3,7 @@ package org.consort.host.storage;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.Environment.TaskExecutor;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * that waits in the meantime needs only one fsync. Nothing is reported as stable before the first snapshot is stable. Group's thread.
  */
 public final class EpochLog {
+
+    /** A write that takes longer counts as a failure of the disk. */
+    public static final int OVERDUE_SECONDS = 5;
 
     private static final long RETRY_NANOS = 1_000_000_000L;
     private static final long CHECK_NANOS = 1_000_000_000L;
@@ -53,6 +57,18 @@ public final class EpochLog {
     private long waitingBytes;
     private long retryNanos = Long.MAX_VALUE;
     private boolean isWriting;
+
+    /** For how long the present attempt has been open. A pause of this process counts for little. */
+    private long writingNanos;
+
+    private long tickNanos;
+
+    /** Whether the last attempt has succeeded. Storage executor. */
+    private boolean isIntact = true;
+
+    /** Whether records were stored since the last sync. */
+    private boolean isDirty;
+
     private boolean begun;
     /** Files were lost while records of this generation were written; -1 if none ever were. */
     private long lostGeneration = -1;
@@ -113,6 +129,7 @@ public final class EpochLog {
     public void resumeAfter(EpochLogFiles files) {
         number = files.epochLog();
         bytes = files.bytes();
+        snapshotGeneration = files.snapshotGeneration();
         begun = true;
         executor.execute(() -> writer.resumeAfter(files));
     }
@@ -168,11 +185,13 @@ public final class EpochLog {
             throw new IllegalArgumentException("a record of " + record.length() + " bytes");
         }
         open.add(record);
+        isDirty = true;
         bytes += record.length();
     }
 
     public long sync() {
         requested++;
+        isDirty = false;
         startWrite();
         return requested;
     }
@@ -183,6 +202,11 @@ public final class EpochLog {
     }
 
     public void tick(long nowNanos) {
+        writingNanos += Math.min(CHECK_NANOS, Math.max(0, nowNanos - tickNanos));
+        tickNanos = nowNanos;
+        if (isWriting && writeError.isEmpty() && writingNanos > TimeUnit.SECONDS.toNanos(OVERDUE_SECONDS)) {
+            setErrors("a write has not completed within " + OVERDUE_SECONDS + " s", snapshotError);
+        }
         // An attempt may take longer than the interval. If two succeeded, the second would count for the next batch.
         if (!writeError.isEmpty() && !isWriting && retryNanos == Long.MAX_VALUE) {
             retryNanos = nowNanos + RETRY_NANOS;
@@ -209,8 +233,21 @@ public final class EpochLog {
         }
     }
 
-    /** Writes nothing more. */
+    /** Writes nothing more, except for the records whose sync waits for the present write. */
     public void close() {
+        if (!closed && isWriting && waiting.size() == 1 && !isDirty && !open.isEmpty()) {
+            RecordBatch last = open;
+            open = new RecordBatch(generation);
+            executor.execute(() -> {
+                try {
+                    if (isIntact) {
+                        writer.write(last);
+                    }
+                } catch (IOException e) {
+                    // Nobody has been told that they are stable.
+                }
+            });
+        }
         closed = true;
         executor.execute(writer::close);
     }
@@ -226,7 +263,8 @@ public final class EpochLog {
         if (inFlight >= 0 || closed) {
             return;
         }
-        if (!open.isEmpty()) {
+        // Only the last batch completes a sync. If every write added one, a busy log would never get there.
+        if (waiting.isEmpty() && !open.isEmpty()) {
             seal();
         }
         if (waiting.isEmpty()) {
@@ -234,7 +272,7 @@ public final class EpochLog {
             owner.onGroupThread(this::reportStable);
             return;
         }
-        inFlight = waiting.size() == 1 ? requested : stable;
+        inFlight = waiting.size() == 1 && open.isEmpty() ? requested : stable;
         write(waiting.element());
     }
 
@@ -245,14 +283,17 @@ public final class EpochLog {
         long snapshot = snapshotGeneration;
         isCheckDue = false;
         isWriting = true;
+        writingNanos = 0;
         retryNanos = Long.MAX_VALUE;
         executor.execute(() -> {
             try {
+                isIntact = false;
                 if (checks) {
                     checkFiles(snapshot);
                 }
                 folder.preparation().run(isNew);
                 writer.write(batch);
+                isIntact = true;
             } catch (IOException | RuntimeException | Error e) {
                 // A write needs direct memory, so it can fail with an OutOfMemoryError while the heap has room.
                 owner.onGroupThread(() -> notWritten(e));

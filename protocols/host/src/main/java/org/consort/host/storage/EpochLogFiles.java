@@ -20,6 +20,7 @@ public final class EpochLogFiles {
 
     private final LogFileName snapshot;
     private final List<Kept> batches = new ArrayList<>();
+    final List<LogFileName> segments = new ArrayList<>();
     private OptionalLong next = OptionalLong.empty();
     private long lastSegment;
     private long lastGeneration;
@@ -41,6 +42,10 @@ public final class EpochLogFiles {
     /** The file of the snapshot. */
     public String snapshotFile() {
         return snapshot.text();
+    }
+
+    long snapshotGeneration() {
+        return snapshot.generation();
     }
 
     /** About how many bytes of records there are. */

@@ -41,7 +41,6 @@ final class LogCompactor {
     private boolean mustRetry;
     private boolean isRequested;
     private boolean closed;
-    private boolean ended;
     private long takenIndex = -1;
     private long snapshotBytes;
 
@@ -57,7 +56,7 @@ final class LogCompactor {
         this.epochLog = epochLog;
         this.machine = machine;
         this.continues = continues;
-        reserveSpace();
+        reserveSpace(0);
     }
 
     /** Lets the log grow as long as the last snapshot, so that snapshots cost in proportion to the writes. */
@@ -68,7 +67,8 @@ final class LogCompactor {
         return Math.max(context.settings().bounds().storageLog().bytes(context.memory()), affordable);
     }
 
-    private void reserveSpace() {
+    void reserveSpace(long lastSnapshotBytes) {
+        snapshotBytes = lastSnapshotBytes;
         // Nothing is deleted until the log has reached its limit and another snapshot is on disk.
         context.environment().dataDirectory().reserve(context.name(), limitBytes() + snapshotBytes);
     }
@@ -97,12 +97,13 @@ final class LogCompactor {
     private boolean isDue(GroupSnapshot.Source state) {
         boolean isLong = epochLog.bytes() > limitBytes();
         boolean further = state.lastIndex() > takenIndex;
-        return !ended && (mustRetry || isRequested || !epochLog.hasBegun() || isLong && further);
+        return mustRetry || isRequested || !epochLog.hasBegun() || isLong && further;
     }
 
     /** Whether the writes outrun the snapshot in progress. A restart would have to read them, and the log before them. */
     boolean isOutrun() {
         return step != Step.IDLE
+                && epochLog.error().isEmpty()
                 && epochLog.bytes()
                         > Math.max(
                                 limitBytes(),
@@ -112,11 +113,6 @@ final class LogCompactor {
     /** Takes a snapshot soon, however short the log is. */
     void request() {
         isRequested = true;
-    }
-
-    /** The machine's epoch has ended: it may be in a state that the models never reach. */
-    void end() {
-        ended = true;
     }
 
     private void take(GroupSnapshot.Source state) {
@@ -164,8 +160,7 @@ final class LogCompactor {
         step = Step.IDLE;
         mustRetry = false;
         if (!closed) {
-            snapshotBytes = bytes;
-            reserveSpace();
+            reserveSpace(bytes);
             epochLog.onSnapshotStable(generation);
             stored.run();
         }

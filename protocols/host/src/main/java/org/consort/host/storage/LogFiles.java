@@ -13,23 +13,21 @@ import org.consort.host.runtime.Disk;
 
 /**
  * Reads the log that a node's earlier processes left on disk. It drops what was never reported as stable, and refuses a damaged log. It
- * changes nothing on disk, except for files that no recovery could ever need, and a log that was being set aside.
+ * changes nothing on disk, except for files that no recovery could ever need.
  */
 public final class LogFiles {
 
     /** The backup from which a node without a log founds its group. */
     public static final String BACKUP = "backup";
 
+    /** An empty file that is there if the group was forced to continue with another node's log. */
+    public static final String ABANDONED = "abandoned";
+
     /** Prefix of the names of files that are no longer part of a log. */
     public static final String ASIDE = "aside-";
 
-    /** Prefix of those among them that have committed entries which the group lacks. */
-    static final String QUARANTINE = ASIDE + "quarantine-";
-
     /** An empty file that is there as long as there has to be a snapshot. */
     private static final String MARK = "has-log";
-    /** An empty file with a prefix and this suffix is there while the log is being renamed. A crash must not split the log. */
-    private static final String RENAMING = "renaming";
 
     private static final int SEGMENT_LIMIT_BYTES = Integer.MAX_VALUE - 64;
 
@@ -48,11 +46,6 @@ public final class LogFiles {
      * @throws IOException if the disk can't be read
      */
     public static Optional<EpochLogFiles> read(Disk disk) throws IOException {
-        for (String name : disk.names()) {
-            if (name.startsWith(ASIDE) && name.endsWith(RENAMING)) {
-                rename(disk, name.substring(0, name.length() - RENAMING.length()));
-            }
-        }
         return new LogFiles(disk).newest();
     }
 
@@ -91,29 +84,20 @@ public final class LogFiles {
         drop(disk, file -> file.epochLog() == epochLog && file.generation() < generation);
     }
 
-    /** Whether there are files that were set aside, of any line. */
-    public static boolean hasSetAside(Disk disk) throws IOException {
-        return disk.names().stream().anyMatch(name -> name.startsWith(ASIDE));
-    }
-
     /** Marks that a log exists. From now on, missing snapshots indicate corruption. */
     static void mark(Disk disk) throws IOException {
-        if (!disk.names().contains(MARK)) {
-            disk.create(MARK).close();
+        touch(disk, MARK);
+    }
+
+    /** Creates an empty file, unless it exists. */
+    public static void touch(Disk disk, String name) throws IOException {
+        if (!disk.names().contains(name)) {
+            disk.create(name).close();
             disk.forceNames();
         }
     }
 
-    /** Gives all files another name, which begins with {@link #ASIDE}. */
-    public static void setAside(Disk disk, String prefix) throws IOException {
-        // Renaming the mark needs no space.
-        mark(disk);
-        disk.rename(MARK, prefix + RENAMING);
-        disk.forceNames();
-        rename(disk, prefix);
-    }
-
-    /** Copies all files to names that begin with {@link #ASIDE}. The log stays valid, because the group may need this node's vote. */
+    /** Copies all files to names that begin with {@link #ASIDE}. The log stays valid. */
     static void copyAside(Disk disk, String prefix) throws IOException {
         List<LogFileName> files = disk.names().stream()
                 .flatMap(name -> LogFileName.snapshotOf(name).or(() -> LogFileName.segmentOf(name)).stream())
@@ -143,19 +127,6 @@ public final class LogFiles {
             }
             out.force();
         }
-    }
-
-    private static void rename(Disk disk, String prefix) throws IOException {
-        for (String name : disk.names()) {
-            if (LogFileName.snapshotOf(name)
-                    .or(() -> LogFileName.segmentOf(name))
-                    .isPresent()) {
-                disk.rename(name, prefix + name);
-            }
-        }
-        disk.forceNames();
-        disk.delete(prefix + RENAMING);
-        disk.forceNames();
     }
 
     private interface FileFilter {
@@ -234,6 +205,7 @@ public final class LogFiles {
                 segment,
                 "batch " + segment.next() + " is invalid, although later batches were written");
         epochLog.addBatches(segment);
+        epochLog.segments.add(name);
     }
 
     private void refuseUnless(boolean fine, LogFileName name, SegmentReader segment, String what)

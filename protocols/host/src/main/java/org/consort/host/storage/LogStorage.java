@@ -5,11 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.host.context.MemberContext;
-import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.metrics.TimedDisk;
@@ -29,7 +26,6 @@ import org.slf4j.LoggerFactory;
 public final class LogStorage implements EpochLog.Owner {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogStorage.class);
-    private static final long QUARANTINE_CHECK_NANOS = 1_000_000_000L;
 
     private record Kept(EpochLog epochLog, Protocol machine) {}
 
@@ -44,12 +40,8 @@ public final class LogStorage implements EpochLog.Owner {
     /** Whether the group has changed to a stack in memory, and the log is still on disk. */
     private boolean isObsolete;
 
-    /** The prefixes of the copies that have to be made before the log is changed. */
-    private final Queue<String> dueCopies = new ConcurrentLinkedQueue<>();
-
-    private int copies;
-    private boolean hasQuarantine;
-    private long nextCheckNanos = Long.MIN_VALUE;
+    /** The prefix of a copy that has to be made before the log is changed; empty if there is none. */
+    private volatile String dueCopy = "";
 
     /** @param snapshotStored runs whenever a snapshot is on disk */
     public LogStorage(MemberContext context, Runnable snapshotStored) {
@@ -77,10 +69,9 @@ public final class LogStorage implements EpochLog.Owner {
         if (isNew) {
             owner().claim(disk);
         }
-        for (String prefix = dueCopies.peek(); prefix != null; prefix = dueCopies.peek()) {
-            LogFiles.copyAside(disk, prefix);
-            dueCopies.remove();
-            context.execute(() -> nextCheckNanos = Long.MIN_VALUE);
+        if (!dueCopy.isEmpty()) {
+            LogFiles.copyAside(disk, dueCopy);
+            dueCopy = "";
         }
     }
 
@@ -117,11 +108,12 @@ public final class LogStorage implements EpochLog.Owner {
     }
 
     /** Reopens the epoch log of a machine that is recovered from it. */
-    public EpochLog reopen(EpochLogFiles files, Protocol machine) {
+    public EpochLog reopen(EpochLogFiles files, long snapshotBytes, Protocol machine) {
         EpochLog epochLog = new EpochLog(files.lastGeneration(), folder, this);
         epochLog.resumeAfter(files);
         all.add(new Kept(epochLog, machine));
-        present = new LogCompactor(context, disk, epochLog, machine, true, snapshotStored);
+        present = new LogCompactor(context, disk, epochLog, machine, false, snapshotStored);
+        present.reserveSpace(snapshotBytes);
         return epochLog;
     }
 
@@ -150,12 +142,13 @@ public final class LogStorage implements EpochLog.Owner {
         return awaited;
     }
 
-    /** The machine that keeps records has ended its epoch, and none follows it yet. */
-    public void end() {
-        LogCompactor compactor = present;
-        if (compactor != null) {
-            compactor.end();
+    /** Writes nothing more to the present logs. Their files stay until the first snapshot of another one is stable. */
+    public void suspend() {
+        if (present != null) {
+            present.close();
         }
+        all.forEach(kept -> kept.epochLog().close());
+        all.clear();
     }
 
     public void burstEnd(GroupSnapshot.Source state, long nowNanos) {
@@ -172,9 +165,6 @@ public final class LogStorage implements EpochLog.Owner {
                 disk.delete(LogFiles.BACKUP);
                 disk.forceNames();
             });
-        }
-        if (nowNanos >= nextCheckNanos && context.phase() == Phase.MEMBER && isDurable()) {
-            checkQuarantine();
         }
         for (Kept kept : all) {
             kept.epochLog().tick(nowNanos);
@@ -215,7 +205,7 @@ public final class LogStorage implements EpochLog.Owner {
     }
 
     /** The group runs in memory now: deletes what is on disk, but no epoch log that begins later. */
-    public void dropAll() {
+    private void dropAll() {
         isObsolete = false;
         LOG.warn(
                 "CONSORT-H413 group={} the group's stack keeps no log, so the log in {} is deleted. The group loses its"
@@ -242,109 +232,21 @@ public final class LogStorage implements EpochLog.Owner {
         });
     }
 
-    /** Renames everything that is on disk of this line, so that nothing reads or deletes it. Called before an epoch log is written. */
-    public void setAside(long line, String why) {
-        String prefix = prefix(LogFiles.ASIDE, line);
-        warnOfSetAside(line, why, prefix);
-        rename(prefix);
-    }
-
-    private void warnOfSetAside(long line, String why, String prefix) {
+    /** Copies the log before anything more is written. */
+    public void keepCopy() {
+        String prefix = LogFiles.ASIDE + Long.toHexString(context.self().incarnation()) + "-";
+        dueCopy = prefix;
         LOG.warn(
-                "CONSORT-H404 group={} line={} {}. The log is kept as {}* in {}",
+                "CONSORT-H404 group={} was forced to continue although the protocol can't read this node's log. The log is kept as {}* in {}",
                 context.name(),
-                Long.toHexString(line),
-                why,
                 prefix,
                 disk.where());
     }
 
-    /**
-     * Copies the log before anything more is written, because it has entries that the group lacks.
-     *
-     * @param areCommitted whether this node knows one of them to be committed. The member then has a {@link #quarantineWarning} until an operator
-     *     removes the copy
-     */
-    public void preserve(long line, boolean areCommitted) {
-        if (areCommitted) {
-            String prefix = prefix(LogFiles.QUARANTINE, line);
-            dueCopies.add(prefix);
-            LOG.error(
-                    "CONSORT-H414 group={} this node's log has committed entries that the group lacks. It is kept as {}* in {}",
-                    context.name(),
-                    prefix,
-                    disk.where());
-        } else {
-            keepCopy(
-                    line,
-                    "the group has recovered without the last entries of this node's log. They were never acknowledged, unless another node's disk has lost them");
-        }
-    }
-
-    /** Copies the log before anything more is written. */
-    public void keepCopy(long line, String why) {
-        String prefix = prefix(LogFiles.ASIDE, line);
-        dueCopies.add(prefix);
-        warnOfSetAside(line, why, prefix);
-    }
-
-    /** File names repeat once a log was set aside, and a node may set aside several logs of one line. */
-    private String prefix(String kind, long line) {
-        return kind + Long.toHexString(line) + "-"
-                + Long.toHexString(context.self().incarnation() + copies++) + "-";
-    }
-
-    private void rename(String prefix) {
-        folder.executor().execute(() -> {
-            try {
-                LogFiles.setAside(disk, prefix);
-            } catch (IOException e) {
-                LOG.error("CONSORT-H405 group={} the old log can't be set aside", context.name(), e);
-                context.execute(() ->
-                        context.finish(End.FAILED, "the old log in " + disk.where() + " can't be set aside: " + e));
-            }
-        });
-    }
-
-    /** Empty unless a log is in quarantine. */
-    public String quarantineWarning() {
-        return hasQuarantine
-                ? "this node had committed entries that the group lacks (CONSORT-H414): they are in "
-                        + LogFiles.QUARANTINE + "* in " + disk.where()
-                        + ". See 'A log is quarantined' in docs/operations/durable-groups.md"
-                : "";
-    }
-
-    /** Checks once, and then every second while a log is in quarantine. */
-    private void checkQuarantine() {
-        nextCheckNanos = Long.MAX_VALUE;
-        folder.executor().execute(() -> {
-            try {
-                boolean found = disk.names().stream().anyMatch(name -> name.startsWith(LogFiles.QUARANTINE));
-                context.execute(() -> onQuarantineChecked(found, found));
-            } catch (IOException e) {
-                context.execute(() -> onQuarantineChecked(hasQuarantine, true));
-            }
-        });
-    }
-
-    private void onQuarantineChecked(boolean found, boolean checksAgain) {
-        nextCheckNanos = checksAgain ? context.now() + QUARANTINE_CHECK_NANOS : Long.MAX_VALUE;
-        if (hasQuarantine != found) {
-            hasQuarantine = found;
-            context.statusChanged();
-        }
-    }
-
     /** The member has ended. Its files stay. */
     public void close() {
-        LogCompactor compactor = present;
+        suspend();
         present = null;
-        if (compactor != null) {
-            compactor.close();
-        }
-        all.forEach(kept -> kept.epochLog().close());
-        all.clear();
         context.environment().dataDirectory().release(context.name());
     }
 
@@ -364,15 +266,13 @@ public final class LogStorage implements EpochLog.Owner {
             LOG.info("group={} member={} disk=works-again dir={}", context.name(), context.self(), disk.where());
         } else {
             LOG.error(
-                    "CONSORT-H401 group={} member={} disk=fails dir={} why=\"{}\"; trying again every second",
+                    "CONSORT-H401 group={} member={} disk=fails dir={} why=\"{}\"",
                     context.name(),
                     context.self(),
                     disk.where(),
                     why);
         }
-        if (context.phase() == Phase.MEMBER) {
-            context.statusChanged();
-        }
+        context.statusChanged();
         machineOf(epochLog).ifPresent(machine -> machine.diskFails(why, context.now()));
     }
 

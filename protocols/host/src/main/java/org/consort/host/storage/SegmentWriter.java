@@ -53,6 +53,8 @@ public final class SegmentWriter {
         epochLog = files.epochLog();
         lastEpochLog.accumulateAndGet(epochLog, Math::max);
         segment = files.lastSegment();
+        generation = files.lastGeneration();
+        stableFiles.addAll(files.segments);
         number = files.lastBatch();
         batchToRewrite = files.lastBatchBytes();
     }

@@ -90,20 +90,26 @@ public final class SnapshotFile {
      * @throws CorruptLogException if it is corrupt
      */
     public static <T> T read(Disk disk, String file, Use<T> use) throws IOException {
-        long length = check(disk, file);
-        try (InputStream in = disk.open(file)) {
-            if (ByteBuffer.wrap(in.readNBytes(HEADER_BYTES))
-                            .order(ByteOrder.LITTLE_ENDIAN)
-                            .getLong()
-                    != MAGIC) {
-                throw new IOException(file + " has the format of another version of Consort: use that version");
+        return check(disk, file).read(use);
+    }
+
+    /** A snapshot whose checksum is right, with so many bytes of content. */
+    public record Checked(Disk disk, String file, long bytes) {
+        public <T> T read(Use<T> use) throws IOException {
+            try (InputStream in = disk.open(file)) {
+                if (ByteBuffer.wrap(in.readNBytes(HEADER_BYTES))
+                                .order(ByteOrder.LITTLE_ENDIAN)
+                                .getLong()
+                        != MAGIC) {
+                    throw new IOException(file + " has the format of another version of Consort: use that version");
+                }
+                return use.read(new Limited(in, bytes));
             }
-            return use.read(new Limited(in, length));
         }
     }
 
-    /** Reads all of it to check the checksum; returns the length of the content. */
-    private static long check(Disk disk, String file) throws IOException {
+    /** Reads all of it to check the checksum. */
+    public static Checked check(Disk disk, String file) throws IOException {
         CRC32C crc = new CRC32C();
         byte[] held = new byte[0];
         long total = 0;
@@ -128,7 +134,7 @@ public final class SnapshotFile {
             throw new CorruptLogException(
                     disk, file, 0, "the snapshot's checksum does not match its " + total + " bytes");
         }
-        return total - HEADER_BYTES;
+        return new Checked(disk, file, total - HEADER_BYTES);
     }
 
     /** Buffers bytes, counts them, and computes their checksum. */

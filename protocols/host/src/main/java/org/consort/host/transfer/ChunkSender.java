@@ -140,9 +140,9 @@ public final class ChunkSender {
         broken |= !tail.append(view);
     }
 
-    /** Appends to the tail. */
-    public void appendCheckpoint(byte[] checkpoint) {
-        broken |= !tail.appendCheckpoint(checkpoint);
+    /** Appends a record of another kind; see {@link LogTail}. */
+    public void append(int kind, byte[] body) {
+        broken |= !tail.append(kind, body);
     }
 
     /** The snapshot can't be written: the transfer must begin again. */

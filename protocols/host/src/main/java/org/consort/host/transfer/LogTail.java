@@ -29,8 +29,10 @@ public final class LogTail {
     public static final int VIEW = 2;
     /** A record of the position that the joiner must have reached: {@code [long index][long digest]}. */
     public static final int POSITION = 3;
-    /** The only record after the snapshot from a node that recovers the group: the checkpoint of its protocol. */
+    /** The last record for a node that replaces its log: the first record of its protocol. */
     public static final int CHECKPOINT = 4;
+    /** The entries after it were ordered in another term: {@code [long term]}. */
+    public static final int TERM = 5;
 
     /** Bytes before a record's body. */
     public static final int HEADER = 1 + 4;
@@ -114,8 +116,8 @@ public final class LogTail {
         return add(record(VIEW, view.length).put(view).array());
     }
 
-    boolean appendCheckpoint(byte[] checkpoint) {
-        return add(record(CHECKPOINT, checkpoint.length).put(checkpoint).array());
+    boolean append(int kind, byte[] body) {
+        return add(record(kind, body.length).put(body).array());
     }
 
     private static ByteBuffer record(int kind, int body) {

@@ -139,18 +139,12 @@ public final class RecentLog {
         }
     }
 
-    /**
-     * Drops the segments that have no entry after this one. To be called periodically: it also releases memory that is no longer used.
-     *
-     * @param marginBytes how much it keeps in any case
-     */
-    public void trim(long index, long marginBytes) {
+    /** Drops the segments that have no entry after this one. To be called periodically: it also releases memory that is no longer used. */
+    public void trim(long index) {
         for (int unused = (spare.size() + 7) / 8; unused > 0; unused--) {
             spare.remove();
         }
-        while (!segments.isEmpty()
-                && endOfFirst() <= index
-                && heldBytes - segments.element().bytes.capacity() >= marginBytes) {
+        while (!segments.isEmpty() && endOfFirst() <= index) {
             dropFirst();
         }
     }

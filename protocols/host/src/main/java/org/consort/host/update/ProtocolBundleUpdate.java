@@ -160,7 +160,7 @@ public final class ProtocolBundleUpdate implements MembershipListener {
      * @param back completes with true when it works, or is not needed
      */
     void added(ProtocolFactory factory, boolean hadFailed, CompletableFuture<Boolean> back) {
-        if (hadFailed && context.phase() == Phase.JOINING) {
+        if ((hadFailed || state.isDurable() && absent().isPresent()) && context.phase() == Phase.JOINING) {
             context.finish(End.RENEWED, "protocol '" + factory.type() + "' was updated");
         }
         epochs.dropStandIn();

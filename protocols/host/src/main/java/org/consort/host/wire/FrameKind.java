@@ -58,13 +58,10 @@ public final class FrameKind {
     /** The receiver of {@link #AWAY} has taken note of it: [long token]. */
     public static final int AWAY_HEARD = 17;
 
-    /**
-     * A process has its member's log from before a restart: [member][count][long epoch]… of all epochs that it serves, see {@link
-     * RecoveryAnnouncement}.
-     */
-    public static final int RECOVERY_ANNOUNCEMENT = 18;
+    /** The sender has a log on disk: {@link LogAnnouncement}. */
+    public static final int LOG_ANNOUNCEMENT = 18;
 
-    /** A node that recovers the group asks another one for a snapshot: [member]. The answer is a transfer. */
+    /** A node whose log is too old asks for a snapshot. The answer is a transfer. */
     public static final int CATCH_UP = 21;
 
     /** An operator asks for other voters: [list of the expected ones][list of the wanted ones]. */

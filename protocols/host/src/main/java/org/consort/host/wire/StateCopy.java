@@ -8,6 +8,7 @@ import org.consort.spi.ByteWriter;
 /**
  * What a node has of its group's state. Join requests and responses, heartbeats, and offers for a forced change all describe it with this record.
  *
+ * @param line for a durable copy, the ID of its group: only founding, restoring and forcing give such a group another line
  * @param index the last entry that the node has applied. A retained copy that defers to another one gives that one's index
  * @param tail how much its protocol holds after that; see {@link org.consort.spi.protocol.UndeliveredTail#progress}
  * @param side present if the copy is to be compared with that of another side of a partition
@@ -53,11 +54,6 @@ public record StateCopy(
     /** A copy without a tail or a side. */
     public StateCopy(Kind kind, boolean isDurable, long line, long epoch, long index) {
         this(kind, isDurable, line, epoch, index, List.of(), Optional.empty());
-    }
-
-    /** A log on disk, of which only the line is known; 0 if it has not been read yet. */
-    public static StateCopy log(long line) {
-        return new StateCopy(Kind.LOG, true, line, 0, 0);
     }
 
     public boolean exists() {

@@ -59,25 +59,26 @@ class RecoveryPolicyTest {
         BLOCKED               | RETAINED index=2           | c               |                  | WAIT
         BLOCKED               | LOG                        |                 |                  | WAIT
         BLOCKED durable       | NONE                       |                 |                  | WAIT
-        BLOCKED durable       | LOG                        |                 |                  | RECOVER
+        BLOCKED durable       | LOG                        |                 |                  | WAIT
         ACTIVE durable        | LOG                        |                 |                  | CONTINUE
         BLOCKED               | BLOCKED                    | c               | IF_BLOCKED       | CONTINUE
         BLOCKED index=9       | BLOCKED tail=2             |                 | IF_BLOCKED       | JOIN
         LOG tail=9            | LOG epoch=2                |                 | IF_BLOCKED       | JOIN
         BLOCKED               | ACTIVE                     |                 | IF_BLOCKED       | REFUSE
         BLOCKED               | ACTIVE                     |                 | EVEN_IF_ORDERING | CONTINUE
-        LOG                   | NONE                       |                 |                  | RECOVER
+        LOG                   | NONE                       |                 |                  | WAIT
         LOG                   | ACTIVE                     |                 |                  | JOIN
         LOG                   | ACTIVE line=2              |                 |                  | REFUSE
-        LOG                   | ACTIVE forces=1            |                 |                  | QUARANTINE_AND_JOIN
-        LOG forces=1          | ACTIVE forces=1 line=2     |                 |                  | QUARANTINE_AND_JOIN
+        LOG                   | ACTIVE forces=1            |                 |                  | REFUSE
+        LOG forces=1          | ACTIVE forces=1 line=2     |                 |                  | REFUSE
         LOG forces=2          | ACTIVE forces=1            |                 |                  | REFUSE
-        ACTIVE size=3 durable | BLOCKED size=1 forces=1    |                 |                  | QUARANTINE_AND_JOIN
+        ACTIVE size=3 durable | BLOCKED size=1 forces=1    |                 |                  | REFUSE
         BLOCKED size=3        | ACTIVE size=1              |                 |                  | JOIN
         ACTIVE size=1         | ACTIVE size=2              |                 |                  | JOIN
         ACTIVE size=1         | ACTIVE size=2 minorities=2 |                 |                  | CONTINUE
         ACTIVE size=1         | ACTIVE size=2 entries=0    |                 |                  | CONTINUE
         ACTIVE size=1         | ACTIVE size=2 origin=2     |                 |                  | REFUSE
+        ACTIVE size=1         | ACTIVE size=2 origin=2 forces=1 |                 |                  | REFUSE
         """)
     void the_table(String own, String other, String unheard, Force force, Action expected) {
         Unheard missing = Unheard.NOBODY;
@@ -166,7 +167,7 @@ class RecoveryPolicyTest {
     }
 
     @Test
-    void two_sides_never_both_yield_and_of_one_group_one_does() {
+    void two_sides_never_both_yield_and_of_one_group_in_memory_one_does() {
         List<String> sides = new ArrayList<>(List.of("ACTIVE size=1", "BLOCKED size=1"));
         for (String variant :
                 List.of("size=2", "forces=1", "entries=0", "minorities=2", "number=2", "origin=2", "durable")) {
@@ -180,7 +181,10 @@ class RecoveryPolicyTest {
                 boolean second = RecoveryPolicy.decide(other, "a", one).yields();
                 boolean isOneGroup = one.side().orElseThrow().origin()
                         == other.side().orElseThrow().origin();
-                assertTrue(first != second || !first && !isOneGroup, () -> one + " " + other);
+                assertFalse(first && one.isDurable(), one::toString);
+                assertTrue(
+                        first != second || !first && (!isOneGroup || one.isDurable() || other.isDurable()),
+                        () -> one + " " + other);
             }
         }
     }

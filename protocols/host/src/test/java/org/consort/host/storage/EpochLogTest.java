@@ -142,6 +142,18 @@ class EpochLogTest implements EpochLog.Owner {
         assertEquals(List.of(1L, 2L, 3L, 4L, 5L, 6L, 7L), confirmed.get(confirmed.size() - 1));
     }
 
+    @Test
+    void a_log_that_is_never_idle_confirms_records_after_a_compaction() {
+        sync(1);
+        sync(2);
+        log.roll();
+        for (long record = 3; record <= 5; record++) {
+            sync(record);
+            storageTasks.remove().run();
+        }
+        assertEquals(List.of(1L, 2L, 3L, 4L), confirmed.get(confirmed.size() - 1));
+    }
+
     @ParameterizedTest
     @CsvSource({
         "000001-000001-000001.log, false",

@@ -66,8 +66,10 @@ class LogFilesTest {
         CorruptLogException refused = assertThrows(CorruptLogException.class, () -> LogFiles.read(disk));
         assertTrue(refused.getMessage().contains("the snapshot is missing"), refused.getMessage());
 
-        // A log that is set aside has none either.
-        LogFiles.setAside(disk, LogFiles.ASIDE);
+        // A log that was deleted has none either.
+        for (String name : disk.names()) {
+            disk.delete(name);
+        }
         assertTrue(LogFiles.read(disk).isEmpty());
     }
 
@@ -209,19 +211,5 @@ class LogFilesTest {
             read.add(text.toString());
         });
         return read;
-    }
-
-    @Test
-    void a_crash_while_a_log_is_set_aside_does_not_split_it(@TempDir Path directory) throws IOException {
-        for (String name : List.of("aside-1-renaming", "aside-1-000001-000001.snapshot", "000001-000001-000001.log")) {
-            Files.createFile(directory.resolve(name));
-        }
-
-        try (Disk crashed = new JvmDisk(directory)) {
-            assertTrue(LogFiles.read(crashed).isEmpty());
-            assertEquals(
-                    List.of("aside-1-000001-000001-000001.log", "aside-1-000001-000001.snapshot"),
-                    crashed.names().stream().filter(name -> name.contains("1")).toList());
-        }
     }
 }

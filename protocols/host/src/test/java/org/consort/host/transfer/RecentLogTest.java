@@ -57,10 +57,10 @@ class RecentLogTest {
     void trimming_keeps_what_follows_the_index_and_releases_the_rest() {
         append(100, 300);
 
-        log.trim(60, 0);
+        log.trim(60);
         assertTrue(log.firstIndex() > 0 && log.contains(60, -60));
 
-        log.trim(100, 0);
+        log.trim(100);
         assertEquals(0, log.heldBytes());
         assertTrue(log.contains(100, -100));
     }

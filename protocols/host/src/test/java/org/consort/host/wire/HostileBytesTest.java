@@ -19,7 +19,6 @@ import org.consort.View;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
-import org.consort.spi.protocol.RecoveredLog.EntryId;
 import org.junit.jupiter.api.Test;
 
 class HostileBytesTest {
@@ -56,7 +55,7 @@ class HostileBytesTest {
                 "at",
                 List.of("ring"),
                 List.of("control"),
-                StateCopy.log(7),
+                new StateCopy(StateCopy.Kind.LOG, true, 7, 1, 2),
                 List.of("b"),
                 8,
                 new LogPosition(1, 2, 3));
@@ -67,7 +66,17 @@ class HostileBytesTest {
                                 JoinResponse.Verdict.WAIT, "why", "tcp", List.of("tcp@x"), 0, List.of(), StateCopy.NONE)
                         .write(new ByteWriter())
                         .toBytes(),
-                new RecoveryAnnouncement(MEMBER, List.of(1L, 2L), 3, 4, Optional.of(new EntryId(5, 6)))
+                new LogAnnouncement(
+                                MEMBER,
+                                StateCopy.NONE,
+                                3,
+                                LogAnnouncement.Activity.READY,
+                                List.of("quorum"),
+                                List.of("db"),
+                                true,
+                                4,
+                                5,
+                                "why")
                         .write(new ByteWriter())
                         .toBytes(),
                 side(random).write(new ByteWriter()).toBytes(),
@@ -84,7 +93,7 @@ class HostileBytesTest {
                 ViewCodec::readView,
                 JoinRequest::read,
                 JoinResponse::read,
-                RecoveryAnnouncement::read,
+                LogAnnouncement::read,
                 Heartbeat::read,
                 StackEntry::read,
                 StackEntry::read,

@@ -1,0 +1,295 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import org.consort.Force;
+import org.consort.Group;
+import org.consort.Group.Condition.Kind;
+import org.consort.ProtocolStack;
+import org.consort.View;
+import org.consort.testkit.sim.Application.Process;
+import org.consort.testkit.sim.Fault;
+import org.consort.testkit.sim.RandomSchedules;
+import org.consort.testkit.sim.SeededRandom;
+import org.consort.testkit.sim.Seeds;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A durable node restarts as in plain Raft, also on slow disks, and never gives up its log. */
+class RestartTest {
+    private static final List<String> NODES = List.of("a", "b", "c");
+    private static final ProtocolStack DURABLE = ProtocolStack.of("quorum").with("storage", "durable");
+    private static final long FOREVER = 3_600_000;
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Seeds.scaled(12, 3));
+    }
+
+    private static String node(long number) {
+        return NODES.get((int) (number % 3));
+    }
+
+    private static DurableScenario withoutCompaction(long seed) {
+        return new DurableScenario(seed, 3)
+                .withSetting("storage.log.bytes", "100000000")
+                .pause(200);
+    }
+
+    private static List<String> snapshots(Process process) {
+        return process.files().keySet().stream()
+                .filter(name -> name.contains(".snapshot"))
+                .toList();
+    }
+
+    private static String statistic(Process process, String name) {
+        return process.group().statistics().get(name);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void a_restart_needs_no_snapshot_and_no_epoch_and_the_survivor_stays_a_member(long seed) {
+        String first = node(seed);
+        String second = node(seed + 1);
+        String survivor = node(seed + 2);
+        List<String> before = new ArrayList<>();
+        withoutCompaction(seed)
+                .check(first, process -> before.addAll(snapshots(process)))
+                .then(new Fault.Leave(first))
+                .start(first)
+                .servesWithin(first, 200)
+                .kill(first)
+                .kill(second)
+                .start(first)
+                .servesWithin(first, 500)
+                .check(survivor, process -> assertEquals("0", statistic(process, "rejoins")))
+                .then(new Fault.KillAll(true, 50))
+                .servesWithin(first, 500)
+                .check(first, process -> assertEquals(before, snapshots(process)))
+                .check(first, process -> assertEquals(1, process.group().epoch()))
+                .run();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void a_member_that_was_cut_off_or_paused_rejoins_with_the_state_that_it_has(long seed) {
+        String who = node(seed);
+        withoutCompaction(seed)
+                .then(new Fault.Split(Set.of(who), 700), 1_500)
+                .then(new Fault.Pause(who, 700))
+                .servesWithin(who, 1_000)
+                .check(who, process -> assertEquals("2", statistic(process, "transfers.incremental.received")))
+                .check(who, process -> assertEquals("2", statistic(process, "rejoins")))
+                .run();
+    }
+
+    @Test
+    @Tag("full")
+    void a_voter_catches_up_although_its_snapshot_takes_a_minute() {
+        new DurableScenario(1, 3)
+                .withLoadEvery(500)
+                .kill("c")
+                .then(new Fault.ChangeStack("a", DURABLE))
+                .then(new Fault.SnapshotsSlow("c", 60_000, FOREVER))
+                .start("c")
+                .kill("b")
+                .pause(55_000)
+                .has(
+                        "a",
+                        status -> status.state() == Group.State.BLOCKED
+                                && !status.conditions().toString().contains("--force"))
+                .servesWithin("c", 6_000)
+                .run();
+    }
+
+    /** The liveness check: the group has to serve while the disks are still slow. */
+    @FixedSeeds(100)
+    void a_majority_of_working_disks_serves(Seeds.Chunk seeds) {
+        seeds.forEach(RestartTest::slowDisks);
+    }
+
+    /** Under a steady load, nothing was committed while the leader's disk was behind that of its only follower. */
+    @Test
+    void a_leader_commits_up_to_what_its_own_disk_has() {
+        slowDisks(103);
+    }
+
+    static void slowDisks(long seed) {
+        SeededRandom random = new SeededRandom(seed);
+        int first = random.below(3);
+        String victim = node(first);
+        String client = node(first + 1);
+        DurableScenario scenario = new DurableScenario(seed, 3);
+        switch ((int) (seed % 3)) {
+            case 0 -> {
+                // A power cut, with one voter behind.
+                scenario.kill(victim);
+                NODES.forEach(node ->
+                        scenario.then(new Fault.SnapshotsSlow(node, random.between(1_000, 60_000), FOREVER), 1));
+                scenario.then(new Fault.KillAll(true, 100), random.between(110, 400))
+                        .then(new Fault.Join(victim), 1)
+                        .servesWithin(client, 1_000);
+            }
+            case 1 -> {
+                long millis = random.between(200, 2_000) >> random.below(3);
+                NODES.forEach(node -> scenario.then(
+                        new Fault.DiskSlow(
+                                node, 1_000 * (random.chance(0.5) ? millis : random.between(0, millis)), FOREVER),
+                        1));
+                // Two elections and an entry, each with two writes in a row that may wait for another.
+                scenario.withLoadEvery(millis).kill(victim).servesWithin(client, 1_000 + 12 * millis);
+            }
+            default ->
+                scenario.withLoadEvery(200)
+                        .then(new Fault.DiskHangs(victim, FOREVER), 7_000)
+                        .check(
+                                victim,
+                                process -> assertTrue(process.group().status().has(Kind.DISK_FAILING)))
+                        .check(victim, process -> assertEquals("follower", statistic(process, "quorum.role")))
+                        .servesWithin(client, 500);
+        }
+        scenario.run();
+    }
+
+    /** The load soon exceeds what the others keep, so nodes are killed while they send or receive a snapshot, and while the voters change. */
+    @FixedSeeds(40)
+    void a_catch_up_may_be_interrupted_at_any_moment(Seeds.Chunk seeds) {
+        seeds.forEach(RestartTest::interruptedCatchUp);
+    }
+
+    static void interruptedCatchUp(long seed) {
+        SeededRandom random = new SeededRandom(seed);
+        String behind = node(seed);
+        DurableScenario scenario = new DurableScenario(seed, 3)
+                .withSetting("quorum.log.bytes", "65536")
+                .withLoadEvery(30)
+                .then(new Fault.Join("d"), 1)
+                .kill(behind)
+                .pause(500)
+                .check(node(seed + 1), process -> {
+                    var unused = process.group().changeVoters(Set.of(), Set.of("d"));
+                })
+                .then(new Fault.Join(behind), random.between(1, 150));
+        for (long more = random.between(1, 4); more > 0; more--) {
+            String who = RandomSchedules.name(random.below(4));
+            scenario.then(
+                    random.chance(0.7)
+                            ? new Fault.Crash(who, random.chance(0.5), random.between(1, 100))
+                            : new Fault.Break(who, behind),
+                    random.between(1, 150));
+        }
+        scenario.pause(100).servesWithin(behind, 1_500).run();
+    }
+
+    @Test
+    @Tag("full")
+    void an_election_finishes_although_every_write_is_overdue() {
+        DurableScenario scenario = new DurableScenario(1, 3).withLoadEvery(3_000);
+        NODES.forEach(node -> scenario.then(new Fault.DiskSlow(node, 7_000_000, FOREVER), 1));
+        scenario.kill("a").servesWithin("b", 84_000).run();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void copies_of_two_disks_do_not_disturb_the_original(long seed) {
+        DurableScenario scenario = new DurableScenario(seed, 3)
+                .withLoadEvery(seed % 2 == 0 ? 60 : FOREVER)
+                .then(new Fault.DiskImage(node(seed)), 1)
+                .then(new Fault.DiskImage(node(seed + 1)))
+                .then(new Fault.StartCopies(List.of(node(seed), node(seed + 1))), 2_000);
+        for (String node : NODES) {
+            scenario.servesWithin(node, 100).check(node, process -> assertEquals("0", statistic(process, "rejoins")));
+        }
+        scenario.run();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void a_copy_never_casts_the_vote_of_its_original(long seed) {
+        new DurableScenario(seed, 3)
+                .then(new Fault.DiskImage("c"))
+                .then(new Fault.StartCopies(List.of("c")))
+                .then(new Fault.Pause("c", 700))
+                .servesWithin("c", 1_000)
+                .kill("b")
+                .start("b")
+                .has("b", Group.Status::isHealthy)
+                .run();
+    }
+
+    @Test
+    void a_hanging_disk_is_reported_after_an_exclusion_too() {
+        new DurableScenario(1, 3)
+                .withLoadEvery(300)
+                .then(new Fault.DiskHangs("b", FOREVER))
+                .then(new Fault.Pause("b", 700), 7_000)
+                .has("b", status -> status.has(Kind.DISK_FAILING))
+                .run();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void a_forced_node_does_not_take_over_a_working_majority(long seed) {
+        new DurableScenario(seed, 3)
+                .kill("a")
+                .kill("b")
+                .then(new Fault.Force("c", DURABLE, Force.IF_BLOCKED))
+                .kill("c")
+                .start("a")
+                .start("b")
+                .start("c")
+                .serves("a")
+                .has(
+                        "a",
+                        status -> status.has(Kind.OTHER_GROUP)
+                                && View.forces(status.view().orElseThrow().line()) == 0)
+                .has("c", status -> status.has(Kind.OTHER_GROUP))
+                .run();
+    }
+
+    @Test
+    void the_other_nodes_in_reach_stay_out_when_the_group_is_forced() {
+        List<Group.State> states = new ArrayList<>();
+        DurableScenario scenario = new DurableScenario(1, 3)
+                .then(new Fault.Force("c", DURABLE, Force.EVEN_IF_ORDERING))
+                .then(new Fault.KillAll(true, 10));
+        NODES.forEach(node ->
+                scenario.check(node, process -> states.add(process.group().state())));
+        scenario.run();
+        assertEquals(2, Collections.frequency(states, Group.State.LEFT), states::toString);
+    }
+
+    @Test
+    void force_is_suggested_only_when_a_majority_stays_out_of_reach() {
+        Consumer<Process> advises =
+                process -> assertTrue(process.group().stateDetail().contains("--force"));
+        Consumer<Process> doesNot =
+                process -> assertFalse(process.group().stateDetail().contains("--force"));
+        new DurableScenario(1, 3)
+                .withLoadEvery(300)
+                .kill("c")
+                .then(new Fault.DiskHangs("b", 10_000), 9_000)
+                .has("a", status -> status.state() == Group.State.BLOCKED)
+                .check("a", doesNot)
+                .check("b", doesNot)
+                .kill("b")
+                .check("a", doesNot)
+                .pause(4_000)
+                .check("a", advises)
+                .kill("a")
+                .start("a")
+                .check("a", doesNot)
+                .pause(4_000)
+                .check("a", advises)
+                .run();
+    }
+}

@@ -1,0 +1,67 @@
+package org.consort.host.wire;
+
+import java.util.List;
+import org.consort.Member;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.protocol.MemberCodec;
+
+/**
+ * What a node with a log on disk tells another node, so that their protocols can work together although they are not in one view.
+ *
+ * @param sender the process, with its disk and its address on the transport that it runs on
+ * @param copy its group's ID, its epoch, and the last entry that it has applied
+ * @param timeline of that entry; see {@link org.consort.host.log.Lineage#timelineAt}
+ * @param protocols as in {@link JoinRequest}
+ * @param abstractions as in {@link JoinRequest}
+ * @param viewWithout the number of the sender's view if the receiver is not in it; otherwise 0
+ * @param acceptedIndex the index in the receiver's last announcement; 0 if there was none
+ * @param refusal why the sender does not work with the receiver; empty if it does
+ */
+public record LogAnnouncement(
+        Member sender,
+        StateCopy copy,
+        long timeline,
+        Activity activity,
+        List<String> protocols,
+        List<String> abstractions,
+        boolean wantsAnswer,
+        long viewWithout,
+        long acceptedIndex,
+        String refusal) {
+    /** What the sender does with its log. */
+    public enum Activity {
+        /** Its protocol does not run. */
+        PARKED,
+        /** It takes part, or will soon, but can't send a snapshot now. */
+        BUSY,
+        READY
+    }
+
+    public ByteWriter write(ByteWriter out) {
+        ViewCodec.write(out, sender);
+        copy.write(out).putLong(timeline).putByte(activity.ordinal());
+        ViewCodec.texts(out, protocols);
+        ViewCodec.texts(out, abstractions);
+        return out.putFlag(wantsAnswer)
+                .putLong(viewWithout)
+                .putLong(acceptedIndex)
+                .putText(refusal);
+    }
+
+    public static LogAnnouncement read(ByteReader in) {
+        LogAnnouncement read = new LogAnnouncement(
+                MemberCodec.read(in),
+                StateCopy.read(in),
+                in.getLong(),
+                in.getEnum(Activity.values()),
+                ViewCodec.texts(in),
+                ViewCodec.texts(in),
+                in.getFlag(),
+                in.getLong(),
+                in.getLong(),
+                in.getText());
+        in.atEnd();
+        return read;
+    }
+}
