@@ -343,6 +343,10 @@ public final class ClusterSim {
         boolean running =
                 node(name).filter(n -> n.group().state() != Group.State.LEFT).isPresent();
         if (!running && failure.isEmpty()) {
+            // A process that has left the group may still be writing. A real log is locked until it is done.
+            node(name)
+                    .filter(old -> plan.durable())
+                    .ifPresent(old -> old.process().kill(true));
             SimNode node = nodes.compute(name, (key, old) -> new SimNode(this, key));
             context.trace.add(context.clock.nowNanos(), () -> node.self() + " started");
             application.started(new Application.Process(node, injector));
