@@ -75,6 +75,11 @@ public final class GatedContext implements ProtocolContext {
     }
 
     @Override
+    public void overwritten(Block block, long firstIndex) {
+        context.overwritten(block, firstIndex);
+    }
+
+    @Override
     public Frame frame() {
         return context.frame();
     }

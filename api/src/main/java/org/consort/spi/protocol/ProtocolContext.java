@@ -153,6 +153,15 @@ public interface ProtocolContext {
     default void needsSnapshot(MemberId from) {}
 
     /**
+     * Reports an undelivered atomic block that a leader's log replaces. It may have been acknowledged if another disk has lost data, so the host saves it
+     * before any record that is {@linkplain #store stored} after this call. Only for a protocol that stores records.
+     *
+     * @param block borrowed
+     * @param firstIndex the index that its first entry had
+     */
+    default void overwritten(Block block, long firstIndex) {}
+
+    /**
      * Asks for a call of {@link Protocol#burstEnd}, or of {@link Protocol#prepare} before the start. Any thread may call this at any time, even
      * after {@link Protocol#close}. It never blocks, and several requests may share one call. Only for a protocol that is not
      * {@linkplain ProtocolFactory#isDeterministic deterministic}.

@@ -1,6 +1,7 @@
 package org.consort.spi.protocol;
 
 import java.util.List;
+import org.consort.Delivery;
 import org.consort.View;
 
 /**
@@ -17,7 +18,17 @@ public record UndeliveredTail(List<Long> progress, List<Entry> entries) {
     public static final UndeliveredTail NONE = new UndeliveredTail(List.of(), List.of());
 
     /** A block or a view. */
-    public sealed interface Entry {}
+    public sealed interface Entry {
+        /** How many indexes of the log it takes. */
+        default int indexes() {
+            if (this instanceof Ordered ordered) {
+                return ordered.block().level() == Delivery.ATOMIC
+                        ? ordered.block().entries()
+                        : 0;
+            }
+            return 1;
+        }
+    }
 
     /** A block. */
     public record Ordered(Block block) implements Entry {}

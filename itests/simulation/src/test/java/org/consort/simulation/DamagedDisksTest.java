@@ -43,8 +43,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Three or five durable nodes lose power while they write. A minority of their disks is damaged, and they start in a random order.
  *
  * <p>An acknowledged write must be served if intact disks of a majority of the voters hold it. If fewer hold it, the damaged disks may outvote
- * them, as in any Raft; a node that knows it to be committed must then keep its log, and refuse the others. A node that does not know can't tell it from
- * an entry that was never acknowledged, which every restart of a leader may have to drop. The test searches the disks' bytes to find out who holds a write.
+ * them, as in any Raft. A node that knows it to be committed must then keep its log, and refuse the others. Any other holder must save it before it is
+ * overwritten. The test searches the disks' bytes to find out who holds a write.
  */
 class DamagedDisksTest {
 
@@ -59,6 +59,7 @@ class DamagedDisksTest {
 
     private enum Ending {
         SERVED,
+        SAVED,
         REFUSED
     }
 
@@ -206,6 +207,10 @@ class DamagedDisksTest {
                     .tables()
                     .keySet()
                     .forEach(lost::remove);
+            Set<String> saved = new TreeSet<>();
+            processes
+                    .values()
+                    .forEach(process -> saved.addAll(writesIn(process, file -> file.startsWith("overwritten-"))));
             for (String write : lost) {
                 long holders = held.values().stream()
                         .filter(writes -> writes.contains(write))
@@ -213,9 +218,15 @@ class DamagedDisksTest {
                 assertTrue(2 * holders < processes.size(), run + write + " is not served, although a majority held it");
                 assertTrue(
                         !committed.contains(write) || kept.contains(write),
-                        run + write + " was committed on an intact disk, and is destroyed");
+                        run + write + " was committed on an intact disk, and its log is gone");
+                assertTrue(
+                        holders == 0 || kept.contains(write) || saved.contains(write),
+                        run + write + " was on an intact disk, and is destroyed");
             }
-            return lost.stream().anyMatch(kept::contains) ? Ending.REFUSED : Ending.SERVED;
+            if (lost.stream().anyMatch(kept::contains)) {
+                return Ending.REFUSED;
+            }
+            return lost.stream().anyMatch(saved::contains) ? Ending.SAVED : Ending.SERVED;
         }
     }
 }

@@ -111,6 +111,20 @@ class RestartTest {
                 .run();
     }
 
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void a_node_saves_its_undelivered_entries_before_a_snapshot_replaces_its_log(long seed) {
+        new DurableScenario(seed, 3)
+                .withLoadEvery(20)
+                .then(new Fault.Split(Set.of("a"), 150), 100)
+                .kill("a")
+                .then(new Fault.ChangeStack("b", DURABLE))
+                .start("a")
+                .servesWithin("a", 1_000)
+                .check("a", process -> assertTrue(process.files().containsKey("overwritten-000000001")))
+                .run();
+    }
+
     /** The liveness check: the group has to serve while the disks are still slow. */
     @FixedSeeds(100)
     void a_majority_of_working_disks_serves(Seeds.Chunk seeds) {

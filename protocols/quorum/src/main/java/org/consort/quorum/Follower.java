@@ -1,5 +1,6 @@
 package org.consort.quorum;
 
+import org.consort.Delivery;
 import org.consort.MemberId;
 
 /**
@@ -142,6 +143,17 @@ final class Follower {
                 && context.quorum().ofTwo(log.config(), ordinal, context.seat());
     }
 
+    private void overwrite(long from) {
+        for (long position = from; context.durable().isDurable() && position <= log.last(); position++) {
+            LogEntry entry = log.at(position);
+            if (entry.content() instanceof EntryContent.BlockEntry old
+                    && old.block().level() == Delivery.ATOMIC) {
+                context.host().overwritten(old.block(), entry.index());
+            }
+        }
+        log.truncate(from);
+    }
+
     private void append(MemberId leader, AppendEntries frame) {
         boolean inStep = matched >= 0;
         long position = frame.prevPosition();
@@ -158,7 +170,7 @@ final class Follower {
                 if (log.termAt(position) == frame.terms()[i]) {
                     continue;
                 }
-                log.truncate(position);
+                overwrite(position);
                 inStep = false;
             }
             delivery.onAppended(log.append(frame.terms()[i], frame.contentAt(i, log.nextIndex())));

@@ -2,15 +2,13 @@ package org.consort.host.backup;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.consort.Member;
 import org.consort.View;
+import org.consort.host.log.EntryFormatter;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.storage.SnapshotFile;
 import org.consort.host.wire.Entries;
@@ -38,13 +36,8 @@ public record SavedState(
 
     /** The index of the last entry. */
     public long lastIndex() {
-        return head.lastIndex() + tail.stream().mapToLong(SavedState::count).sum();
-    }
-
-    private static int count(UndeliveredTail.Entry entry) {
-        return entry instanceof UndeliveredTail.Ordered ordered
-                ? ordered.block().entries()
-                : 1;
+        return head.lastIndex()
+                + tail.stream().mapToLong(UndeliveredTail.Entry::indexes).sum();
     }
 
     /**
@@ -60,12 +53,12 @@ public record SavedState(
         List<UndeliveredTail.Entry> kept = new ArrayList<>();
         long left = index - head.lastIndex();
         for (UndeliveredTail.Entry entry : tail) {
-            if (count(entry) <= left) {
+            if (entry.indexes() <= left) {
                 kept.add(entry);
             } else if (left > 0 && entry instanceof UndeliveredTail.Ordered ordered) {
                 kept.add(new UndeliveredTail.Ordered(prefix(ordered.block(), (int) left)));
             }
-            left -= count(entry);
+            left -= entry.indexes();
         }
         return new SavedState(group, snapshot, head, kept, committedIndex);
     }
@@ -87,53 +80,23 @@ public record SavedState(
             } else if (entry instanceof UndeliveredTail.Entered entered) {
                 views.accept(entered.view());
             }
-            index += count(entry);
+            index += entry.indexes();
         }
     }
 
     /** Describes each model of the snapshot and each later entry in a line that begins with its index. */
     public void dump(Consumer<String> lines) throws IOException {
-        Map<Integer, String> targets =
-                new HashMap<>(Map.of(Entries.MESSAGE_TARGET, "listeners", Entries.ONCE_TARGET, "listeners"));
+        EntryFormatter formatter = new EntryFormatter();
         snapshot.read(in -> GroupSnapshot.read(in, (model, part) -> {
-            targets.put(Entries.hash(model), model);
+            formatter.addModel(model);
             lines.accept(head.lastIndex() + " snapshot of=" + model + " bytes="
                     + part.transferTo(OutputStream.nullOutputStream()));
         }));
-        Map<Integer, String> senders = new HashMap<>();
-        head.view().members().forEach(member -> senders.put(member.ordinal(), member.name()));
-        replay(
-                (block, first) -> {
-                    ByteBuffer bytes = block.slab().bytes();
-                    String fault = Entries.fault(bytes, block.offset(), block.length(), block.entries());
-                    if (!fault.isEmpty()) {
-                        lines.accept(first + " invalid block, which all members ignore: " + fault);
-                        return;
-                    }
-                    for (int i = 0, at = block.offset(); i < block.entries(); i++) {
-                        int length = Entries.length(bytes, at);
-                        lines.accept((first + i) + " " + kind(bytes, at, targets) + " from="
-                                + senders.get(block.origin()) + " bytes=" + length);
-                        at += Entries.HEADER + length;
-                    }
-                },
-                view -> {
-                    view.members().forEach(member -> senders.put(member.ordinal(), member.name()));
-                    lines.accept(view.index() + " view members="
-                            + view.members().stream().map(Member::name).toList());
-                });
-    }
-
-    private static String kind(ByteBuffer bytes, int at, Map<Integer, String> targets) {
-        String to = " to=" + targets.getOrDefault(Entries.target(bytes, at), "unknown");
-        return switch (Entries.kind(bytes, at)) {
-            case Entries.MESSAGE -> "message" + to;
-            case Entries.FRAGMENT -> "fragment" + to;
-            case Entries.TALLY -> "tally";
-            case Entries.STACK -> "stack";
-            case Entries.BARRIER -> "barrier";
-            case Entries.VERSIONS -> "versions";
-            default -> "kind-" + Entries.kind(bytes, at);
-        };
+        formatter.addSenders(head.view());
+        replay((block, first) -> formatter.format(block, first, (line, payload) -> lines.accept(line)), view -> {
+            formatter.addSenders(view);
+            lines.accept(view.index() + " view members="
+                    + view.members().stream().map(Member::name).toList());
+        });
     }
 }

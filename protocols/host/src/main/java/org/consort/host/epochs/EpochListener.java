@@ -38,6 +38,9 @@ public interface EpochListener {
     /** See {@link ProtocolContext#needsSnapshot}. */
     default void needsSnapshot(MemberId from) {}
 
+    /** See {@link ProtocolContext#overwritten}. */
+    default void overwritten(Block block, long firstIndex) {}
+
     /** This member was excluded from the group. */
     void excluded(String why);
 

@@ -134,6 +134,11 @@ public final class Epochs {
         }
 
         @Override
+        public void overwritten(Block block, long firstIndex) {
+            listener.overwritten(block, firstIndex);
+        }
+
+        @Override
         public void excluded(String why) {
             if (!ended) {
                 listener.excluded(why);

@@ -921,6 +921,11 @@ public final class LocalMember {
         }
 
         @Override
+        public void overwritten(Block block, long firstIndex) {
+            recovery.overwritten(block, firstIndex);
+        }
+
+        @Override
         public void votersChanged(VoterSet before, VoterSet now) {
             reporter.checkVoters();
             if (!before.ids().isEmpty() && !before.ids().equals(now.ids())) {

@@ -161,6 +161,11 @@ record GuardedContext(ProtocolContext host, ProtocolFactory factory, ProtocolGua
         run(() -> host.needsSnapshot(from));
     }
 
+    @Override
+    public void overwritten(Block block, long firstIndex) {
+        run(() -> host.overwritten(block, firstIndex));
+    }
+
     // Any thread may call these two, so they must not touch the guard.
 
     @Override

@@ -21,6 +21,7 @@ import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.context.MembershipListener;
 import org.consort.host.context.MembershipListener.Arrival;
+import org.consort.host.log.EntryFormatter;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.log.LocalSnapshot;
 import org.consort.host.membership.Membership;
@@ -39,6 +40,7 @@ import org.consort.host.wire.LogAnnouncement.Activity;
 import org.consort.host.wire.StateCopy;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
+import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.UndeliveredTail;
@@ -226,10 +228,14 @@ public final class GroupRecovery implements MembershipListener {
         if (hasLog() && replayedIndex < state.lastIndex()) {
             startFromSnapshot();
         } else if (hasProtocolFailed() && !state.isEpochEnding()) {
-            UndeliveredTail tail = salvage();
-            parkedTail = new UndeliveredTail(tail.progress(), GroupState.copyLogEntries(tail));
+            copyTail();
             parkFailedProtocol();
         }
+    }
+
+    private void copyTail() {
+        UndeliveredTail tail = salvage();
+        parkedTail = new UndeliveredTail(tail.progress(), GroupState.copyLogEntries(tail));
     }
 
     private void resume(View view, long lastIndex, Function<Protocol, EpochLog> open) {
@@ -478,6 +484,7 @@ public final class GroupRecovery implements MembershipListener {
     /** Stops voting and acknowledging, because the models get another node's state. If that fails, the next incarnation reads the log again. */
     public void beginTransfer() {
         kept = Optional.of(state.hasProtocol() ? state.protocol().recordsToKeep() : List.of());
+        copyTail();
         replicas.freeze(true);
         stopProtocol();
     }
@@ -494,6 +501,14 @@ public final class GroupRecovery implements MembershipListener {
         List<byte[]> records = new ArrayList<>(List.of(snapshotRecord));
         if (replicas.own().epoch() == state.epoch()) {
             records.addAll(kept.orElseThrow());
+        }
+        // The snapshot does not show whether it includes the entries that were not delivered here.
+        long index = replicas.own().index() + 1;
+        for (UndeliveredTail.Entry entry : parkedTail.entries()) {
+            if (entry instanceof UndeliveredTail.Ordered ordered) {
+                overwritten(ordered.block(), index);
+            }
+            index += entry.indexes();
         }
         LOG.info(
                 "group={} member={} log=caught-up epoch={} index={}",
@@ -515,6 +530,14 @@ public final class GroupRecovery implements MembershipListener {
         } catch (MalformedException e) {
             context.finish(End.RENEWED, "the snapshot can't replace this node's log: " + e.getMessage());
         }
+    }
+
+    /** See {@link org.consort.spi.protocol.ProtocolContext#overwritten}. */
+    public void overwritten(Block block, long firstIndex) {
+        EntryFormatter formatter = new EntryFormatter();
+        formatter.addSenders(state.view());
+        state.machines().all().forEach(model -> formatter.addModel(model.name()));
+        storage.keepOverwritten(block, firstIndex, formatter);
     }
 
     // ---- if an operator forces the group

@@ -241,6 +241,7 @@ public final class EpochLog {
             executor.execute(() -> {
                 try {
                     if (isIntact) {
+                        folder.preparation().run(false);
                         writer.write(last);
                     }
                 } catch (IOException e) {

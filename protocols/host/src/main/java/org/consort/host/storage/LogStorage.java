@@ -8,11 +8,13 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.log.EntryFormatter;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.metrics.TimedDisk;
 import org.consort.host.modules.ProtocolStandIn;
 import org.consort.host.runtime.Disk;
 import org.consort.spi.Settings;
+import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,7 @@ public final class LogStorage implements EpochLog.Owner {
     private final Disk disk;
     private final EpochLog.LogFolder folder;
     private final List<Kept> all = new ArrayList<>();
+    private final OverwrittenEntries overwritten = new OverwrittenEntries();
     private @Nullable LogCompactor present;
     private boolean older;
     private boolean awaited;
@@ -73,6 +76,12 @@ public final class LogStorage implements EpochLog.Owner {
             LogFiles.copyAside(disk, dueCopy);
             dueCopy = "";
         }
+        overwritten.save(disk);
+    }
+
+    /** Saves an atomic block before anything more is written to the log. */
+    public void keepOverwritten(Block block, long firstIndex, EntryFormatter formatter) {
+        overwritten.add(block, firstIndex, formatter);
     }
 
     /** Takes a snapshot soon. A log that loses its end then can't go back to an earlier state. */
