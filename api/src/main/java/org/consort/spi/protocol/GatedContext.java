@@ -18,7 +18,6 @@ public final class GatedContext implements ProtocolContext {
     private final ProtocolContext context;
     private boolean shut;
     private boolean out;
-    private boolean muted;
     private String why = "";
 
     /** Wraps a context. The wrapper starts open. */
@@ -47,14 +46,9 @@ public final class GatedContext implements ProtocolContext {
         out = true;
     }
 
-    /** Stops or resumes sending. Use this while the protocol's state is not yet stable on disk. */
-    public void mute(boolean quiet) {
-        muted = quiet;
-    }
-
     @Override
     public Channel.Offer send(MemberId to, Frame frame) {
-        return muted ? Channel.Offer.UNREACHABLE : context.send(to, frame);
+        return context.send(to, frame);
     }
 
     @Override

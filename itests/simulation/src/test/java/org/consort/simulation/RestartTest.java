@@ -125,6 +125,43 @@ class RestartTest {
                 .run();
     }
 
+    /** Meanwhile, the group writes more than it can keep for a slow node. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void a_node_follows_the_log_while_it_writes_its_first_snapshot(long seed) {
+        String who = seed % 2 == 0 ? "c" : "d";
+        new DurableScenario(seed, 3)
+                .withSetting("storage.log.bytes", "100000000")
+                .withSetting("quorum.log.bytes", "65536")
+                .withLoadEvery(10)
+                .kill("c")
+                .pause(300)
+                .then(new Fault.SnapshotsSlow(who, 2_000, FOREVER), 1)
+                .then(new Fault.Join(who), 1_500)
+                .servesWithin(who, 200)
+                .pause(800)
+                .servesWithin(who, 200)
+                .check(who, process -> assertEquals("0", statistic(process, "rejoins")))
+                // From its old snapshot, if it has one, and from another node.
+                .check(
+                        who,
+                        process -> assertEquals(who.equals("c") ? "2" : "1", statistic(process, "transfers.received")))
+                .run();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void a_node_gets_no_vote_before_its_first_snapshot_is_on_disk(long seed) {
+        new DurableScenario(2 * seed + 1, 1)
+                .then(new Fault.SnapshotsSlow("b", 2_000, FOREVER), 1)
+                .start("b")
+                .servesWithin("b", 200)
+                .hasVoters("a", "a")
+                .pause(1_000)
+                .hasVoters("a", "a b")
+                .run();
+    }
+
     /** The liveness check: the group has to serve while the disks are still slow. */
     @FixedSeeds(100)
     void a_majority_of_working_disks_serves(Seeds.Chunk seeds) {

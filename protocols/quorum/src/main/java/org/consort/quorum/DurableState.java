@@ -69,14 +69,14 @@ final class DurableState {
         return !durable || stableTermChanges == termChanges;
     }
 
-    /** False until the first checkpoint is stable. Until then, this member sends nothing on which others could rely. */
+    /** False until the first checkpoint is stable. Until then, this member neither votes nor leads, and commits nothing. */
     boolean isBegun() {
         return !durable || stable >= 0;
     }
 
-    /** How many bytes are stored but not stable yet. */
+    /** How many bytes wait for the disk. That is not known before the first snapshot; until then, the host slows down the writes if the log gets long. */
     long waitingBytes() {
-        return bytes - stableBytes;
+        return isBegun() ? bytes - stableBytes : 0;
     }
 
     /** Why the disk fails; empty if it works. */

@@ -84,9 +84,14 @@ final class Follower {
         }
     }
 
-    /** The last position that is both committed and stable here. */
+    /**
+     * The last committed position that this member may acknowledge. Nothing is stable before the first snapshot, which can take longer than the leader
+     * can keep entries. Until then, it acknowledges what others have committed, so that more entries follow. That never commits anything.
+     */
     long held() {
-        return Math.min(delivery.committed(), context.durable().stable());
+        DurableState durable = context.durable();
+        boolean follows = !durable.isBegun() && durable.failureReason().isEmpty();
+        return follows ? delivery.committed() : Math.min(delivery.committed(), durable.stable());
     }
 
     /** The leader of the current term says where the log of this joiner begins. */
@@ -116,10 +121,11 @@ final class Follower {
 
     /** A burst is over: acknowledges what is stable here (§3.8). */
     void burstEnd(MemberId leader) {
-        long stable = Math.min(matched, context.durable().stable());
+        long stable = Math.min(matched, Math.max(held(), context.durable().stable()));
         if ((answerDue || stable > acknowledged)
                 && stable >= 0
-                && context.sender().appended(leader, stable, round)) {
+                && context.sender()
+                        .appended(leader, stable, round, context.durable().isBegun())) {
             answerDue = false;
             acknowledged = stable;
         }

@@ -87,10 +87,11 @@ final class FrameHandler {
     private void appended(MemberId from, long of, ByteReader in) {
         long upTo = in.getCounter();
         long round = in.getCounter();
+        boolean hasLog = in.getFlag();
         in.atEnd();
         Leader leader = leader(of);
         if (leader != null) {
-            leader.appended(from, upTo, round);
+            leader.appended(from, upTo, round, hasLog);
         } else {
             term.advanceTo(of);
         }
@@ -153,7 +154,7 @@ final class FrameHandler {
         long viewNumber = in.getCounter();
         in.atEnd();
         Leader leader = machine.leader();
-        if (leader != null) {
+        if (leader != null && context.durable().isBegun()) {
             leader.onHello(from, viewNumber);
         }
     }

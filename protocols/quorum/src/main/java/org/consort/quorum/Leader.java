@@ -121,12 +121,13 @@ final class Leader implements VotePredicate {
         }
     }
 
-    /** A member holds all entries up to a position. */
-    void appended(MemberId from, long upTo, long answeredRound) {
+    /** A member holds all entries up to a position; see {@link Progress#hasLog}. */
+    void appended(MemberId from, long upTo, long answeredRound, boolean hasLog) {
         Progress other = targets.find(from);
         if (other != null && upTo <= log.last()) {
             heartbeats.recordContact(other);
             other.appended(upTo, answeredRound, log);
+            other.hasLog = hasLog;
         }
     }
 
@@ -265,10 +266,10 @@ final class Leader implements VotePredicate {
                 && !(other.refuses() && context.durable().isDurable());
     }
 
-    /** The last position at which a member's log matches; -1 if that is not known. */
+    /** The last position at which a member's log matches; -1 if that is not known, or if it {@linkplain Progress#hasLog has none} yet. */
     long matched(int seat) {
         Progress other = targets.find(seat);
-        return other == null ? -1 : other.matched();
+        return other == null || !other.hasLog ? -1 : other.matched();
     }
 
     /** Whether a process has acknowledged an entry of this term. */
@@ -409,6 +410,7 @@ final class Leader implements VotePredicate {
 
     private boolean isEligibleSuccessor(Progress other) {
         return log.config().has(other.seat())
+                && other.hasLog
                 && !context.status().isGone(other.id())
                 && !context.status().isLeaving(other.id());
     }
@@ -484,6 +486,7 @@ final class Leader implements VotePredicate {
                     && (!log.config().has(member.seat())
                             || context.durable().isDurable() && !delivery.view().contains(member.id()));
             Progress other = new Progress(member, context.settings().windowBytes(), log.last() + 1, notStarted);
+            other.hasLog = !context.durable().isDurable();
             heartbeats.watch(other);
             targets.add(other);
         }

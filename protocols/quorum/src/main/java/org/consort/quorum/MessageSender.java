@@ -33,8 +33,8 @@ final class MessageSender {
         return line == otherLine;
     }
 
-    boolean appended(MemberId to, long upTo, long round) {
-        return send(to, begin(MessageKind.APPENDED).putLong(upTo).putLong(round));
+    boolean appended(MemberId to, long upTo, long round, boolean hasLog) {
+        return send(to, begin(MessageKind.APPENDED).putLong(upTo).putLong(round).putByte(hasLog ? 1 : 0));
     }
 
     boolean refused(MemberId to, long committed) {

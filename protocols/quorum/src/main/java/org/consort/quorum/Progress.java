@@ -7,6 +7,9 @@ final class Progress {
 
     private static final int REFUSALS_LIMIT = 2;
 
+    /** False while its first snapshot is not known to be on disk. It may then follow the log, but can't vote, lead or commit. */
+    boolean hasLog;
+
     private final MemberId id;
     private final int seat;
     private final int windowBytes;

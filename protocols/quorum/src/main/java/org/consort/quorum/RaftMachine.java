@@ -69,7 +69,6 @@ final class RaftMachine {
                 sender,
                 durable,
                 binding);
-        host.mute(!durable.isBegun() && !base.isUnknown());
         pendingBlocks = new PendingBlocks(log.ordinalOf(self.id()), log, sender);
         delivery = new CommitDelivery(context, pendingBlocks, view);
         follower = new Follower(context, pendingBlocks, delivery);
@@ -213,8 +212,10 @@ final class RaftMachine {
 
     /** Everything that was stored before this sync is stable. */
     void stored(long token) {
+        if (!durable.isBegun()) {
+            follower.retransmit();
+        }
         durable.stored(token);
-        context.host().mute(!durable.isBegun());
         Leader now = leader;
         if (now != null) {
             now.stored();
@@ -322,16 +323,17 @@ final class RaftMachine {
 
     /**
      * Sends everything that is waiting. A vote, a request for one, and a leader's entries depend on its term: they wait
-     * until the term is stable (§3.8).
+     * until the term is stable (§3.8). A follower does not wait for its first snapshot; see {@link Follower#held}.
      */
     void burstEnd(long nowNanos) {
         durable.sync(term, delivery.committed(), nowNanos);
-        if (!durable.isTermStable()) {
-            return;
-        }
         Leader now = leader;
         MemberId heard = term.leader().orElse(null);
-        election.burstEnd();
+        if (durable.isTermStable()) {
+            election.burstEnd();
+        } else if (now != null || durable.isBegun()) {
+            return;
+        }
         if (now != null) {
             reads.lead(now);
             now.replicate(stall.isStalled(), nowNanos);

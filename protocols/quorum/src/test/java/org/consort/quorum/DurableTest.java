@@ -354,7 +354,9 @@ class DurableTest {
         takes(A, frame(MessageKind.VOTE, host.lastTerm).putByte(1).putByte(1).putLong(host.lastTerm));
         end();
         stored();
-        takes(A, frame(MessageKind.APPENDED, host.lastTerm).putLong(1).putLong(0));
+        takes(
+                A,
+                frame(MessageKind.APPENDED, host.lastTerm).putLong(1).putLong(0).putByte(1));
         end();
         assertEquals("leader", machine.statistics().get("quorum.role"));
         assertEquals("1", machine.statistics().get("quorum.committed"));

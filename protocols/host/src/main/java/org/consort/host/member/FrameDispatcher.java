@@ -117,12 +117,12 @@ final class FrameDispatcher {
         }
     }
 
-    /** Like a joiner, a node that has restarted applies the log no faster than its callbacks run. */
+    /** Like a joiner, a node that has restarted applies the log no faster than its callbacks run. Unlike a member, it can't slow down the writes for its snapshot. */
     private boolean isHeard(MemberId from) {
         Peer peer = peers.find(from);
         return peer != null && (peer.isMember() || peer.wasMember())
                 || replicas.find(from).isPresent()
                         && (context.phase() == Phase.MEMBER
-                                || !context.executors().callbacks().lag());
+                                || !context.executors().callbacks().lag() && !state.isLogTooLong());
     }
 }

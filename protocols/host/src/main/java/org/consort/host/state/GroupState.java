@@ -140,6 +140,11 @@ public final class GroupState implements GroupSnapshot.Source {
         return storage.isDurable() && storage.hasBegun();
     }
 
+    /** See {@link LogStorage#isLogTooLong}. */
+    public boolean isLogTooLong() {
+        return storage.isLogTooLong();
+    }
+
     @Override
     public Optional<String> missingModel() {
         return updatingModel.get().map(name -> "model '" + name + "' is being replaced at " + context.self());
