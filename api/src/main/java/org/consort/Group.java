@@ -287,7 +287,7 @@ public interface Group extends Messenger {
      * <p>Nothing changes if a reachable member can't run the stack. The same applies if the protocol still orders submissions at a
      * reachable member, unless {@code force} allows that.
      *
-     * @return completes if the group continues; fails as {@link #changeStack(ProtocolStack)} does
+     * @return completes if the group continues, and a durable one has its new log on disk; fails as {@link #changeStack(ProtocolStack)} does
      */
     CompletableFuture<StackChangeResult> changeStack(ProtocolStack stack, Force force);
 

@@ -44,6 +44,10 @@ final class DurableScenario implements Application {
     private record Step(long atMillis, String node, Consumer<Group> action) {}
 
     final Schedule schedule;
+
+    /** The outcomes of the forced changes so far. */
+    final List<Outcome<?>> forced = new ArrayList<>();
+
     private final List<Schedule.Timed> faults = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
@@ -203,6 +207,11 @@ final class DurableScenario implements Application {
     @Override
     public boolean changesVoters() {
         return true;
+    }
+
+    @Override
+    public void forced(Outcome<?> outcome) {
+        forced.add(outcome);
     }
 
     @Override

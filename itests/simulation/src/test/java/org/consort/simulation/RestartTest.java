@@ -13,6 +13,7 @@ import java.util.stream.LongStream;
 import org.consort.Force;
 import org.consort.Group;
 import org.consort.Group.Condition.Kind;
+import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.testkit.sim.Application.Process;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A durable node restarts as in plain Raft, also on slow disks, and never gives up its log. */
 class RestartTest {
@@ -317,6 +319,30 @@ class RestartTest {
                 scenario.check(node, process -> states.add(process.group().state())));
         scenario.run();
         assertEquals(2, Collections.frequency(states, Group.State.LEFT), states::toString);
+    }
+
+    /** The longest log is at the node that is asked, or at another one. */
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void a_force_answers_when_the_new_log_is_on_disk(String asked) {
+        DurableScenario scenario = new DurableScenario(2, 5);
+        List<Outcome<?>> outcomes = scenario.forced;
+        scenario.withLoadEvery(100)
+                .kill("e")
+                .kill("b")
+                .kill("d")
+                .kill("c")
+                .start("b")
+                .then(new Fault.SnapshotsSlow("a", 2_000, FOREVER), 1)
+                .then(new Fault.Force(asked, DURABLE, Force.IF_BLOCKED), 1_800)
+                .check("a", process -> assertEquals(List.of(), outcomes))
+                .pause(500)
+                .check("a", process -> assertTrue(outcomes.get(0).isDone(), outcomes::toString))
+                .check(
+                        "b",
+                        process ->
+                                assertEquals(Group.State.LEFT, process.group().state()))
+                .run();
     }
 
     @Test

@@ -49,6 +49,9 @@ public interface Application {
     /** Called for each request of the schedule's load. */
     default void answered(Answer answer) {}
 
+    /** A {@link Fault.Force} has its outcome. */
+    default void forced(Outcome<?> outcome) {}
+
     /** Whether the test chooses the voters of a durable group. If not, a simulated operator gives every member a vote. */
     default boolean changesVoters() {
         return false;

@@ -122,6 +122,7 @@ final class SimNode {
         process.simThread(() -> {})
                 .post(() -> Outcome.of(group.changeStack(stack, how)).thenAccept(outcome -> {
                     open--;
+                    sim.application().forced(outcome);
                     sim.context()
                             .trace
                             .add(sim.context().clock.nowNanos(), () -> known + " force " + stack + ": " + outcome);

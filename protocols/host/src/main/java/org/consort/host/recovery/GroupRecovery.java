@@ -555,9 +555,19 @@ public final class GroupRecovery implements MembershipListener {
         }
     }
 
-    /** The group was forced to continue with another node's log. */
+    /** The group was forced to continue with another node's log. This node neither votes nor acknowledges any more, even after a restart. */
+    public void suspendLog() {
+        storage.abandon();
+    }
+
+    /** Ends this member, after {@link #suspendLog}. */
     public void abandonLog() {
-        new LogReader(context, storage).abandon();
+        new LogReader(context, storage).refuseAbandoned();
+    }
+
+    /** What a node, which may be this one, does with a log of this group ID. Empty if it has none, or is out of reach. */
+    public Optional<Activity> activityOf(MemberId node, long line) {
+        return replicas.activityOf(node, line);
     }
 
     // ---- how far the restart has come

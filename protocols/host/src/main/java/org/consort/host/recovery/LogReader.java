@@ -28,12 +28,10 @@ final class LogReader {
     public record Found(EpochLogFiles files, SnapshotFile.Checked snapshot, GroupSnapshot.Head head) {}
 
     private final MemberContext context;
-
     private final LogStorage storage;
 
     LogReader(MemberContext context, LogStorage storage) {
         this.context = context;
-
         this.storage = storage;
     }
 
@@ -41,14 +39,14 @@ final class LogReader {
     void read(Consumer<Optional<Found>> then) {
         try {
             OptionalLong disk = storage.owner().check(storage.disk());
+            if (storage.disk().names().contains(LogFiles.ABANDONED)) {
+                context.execute(this::refuseAbandoned);
+                return;
+            }
             EpochLogFiles files = LogFiles.read(storage.disk()).orElse(null);
             Optional<Found> found = files == null ? Optional.empty() : Optional.of(found(files));
             if (disk.isEmpty() && !found.isEmpty()) {
                 throw new CorruptLogException(storage.disk(), "the file 'owner' is missing");
-            }
-            if (storage.disk().names().contains(LogFiles.ABANDONED)) {
-                context.execute(this::abandon);
-                return;
             }
             disk.ifPresent(context::useDisk);
             context.notes().hasBackup(storage.disk().names().contains(LogFiles.BACKUP));
@@ -74,16 +72,8 @@ final class LogReader {
         return new Found(files, snapshot, snapshot.read(GroupSnapshot::readHead));
     }
 
-    /** Ends this member, and all later ones with this log. Together with other nodes, they could continue the old group beside the forced one. */
-    void abandon() {
-        context.executors().storage().execute(() -> {
-            try {
-                LogFiles.touch(storage.disk(), LogFiles.ABANDONED);
-            } catch (IOException e) {
-                LOG.error(
-                        "CONSORT-H405 group={} the log can't be marked as abandoned: {}", context.name(), e.toString());
-            }
-        });
+    /** Together with other nodes, this one could continue the old group beside the forced one. */
+    void refuseAbandoned() {
         context.finish(
                 End.FAILED,
                 "the group was forced to continue at another node, with a new group ID. When that node accepts writes, stop all others, and move "

@@ -305,6 +305,15 @@ public final class Replicas {
         return Optional.ofNullable(contacts.get(id)).filter(Contact::isAccepted).map(contact -> contact.last.sender());
     }
 
+    /** See {@link GroupRecovery#activityOf}. */
+    Optional<Activity> activityOf(MemberId node, long line) {
+        return node.equals(context.self())
+                ? Optional.of(activity())
+                : Optional.ofNullable(contacts.get(node))
+                        .filter(contact -> contact.last.copy().line() == line)
+                        .map(contact -> contact.last.activity());
+    }
+
     /** For the hot path. */
     public boolean isRefused(MemberId id) {
         Contact contact = contacts.isEmpty() ? null : contacts.get(id);

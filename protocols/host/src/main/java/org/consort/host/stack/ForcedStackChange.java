@@ -38,6 +38,7 @@ import org.consort.host.wire.ForceFrame.Done;
 import org.consort.host.wire.ForceFrame.Go;
 import org.consort.host.wire.ForceFrame.Offer;
 import org.consort.host.wire.FrameKind;
+import org.consort.host.wire.LogAnnouncement.Activity;
 import org.consort.host.wire.StateCopy;
 import org.consort.host.wire.StateCopy.Kind;
 import org.consort.spi.ByteWriter;
@@ -70,6 +71,9 @@ public final class ForcedStackChange {
         final Map<MemberId, Offer> offers = new LinkedHashMap<>();
         final List<MemberId> asked = new ArrayList<>();
         Optional<MemberId> chosen = Optional.empty();
+        /** Present while the chosen node writes the first snapshot of its new log. */
+        Optional<StackChangeResult> result = Optional.empty();
+
         long untilNanos;
         /** Whether the members were told that submissions wait somewhere, and nothing is ordered. */
         boolean submissionsWait;
@@ -102,6 +106,9 @@ public final class ForcedStackChange {
 
     /** Of the last forced change to which this node has offered its copy. */
     private Optional<Long> offeredToken = Optional.empty();
+
+    /** Whether the group continues with another node's log. This member then ends as soon as it has answered its user. */
+    private boolean isSuperseded;
 
     public ForcedStackChange(
             MemberContext context,
@@ -215,7 +222,7 @@ public final class ForcedStackChange {
 
     /** A message from a member of this view about a forced change. */
     public void onFrame(Peer from, ForceFrame frame) {
-        if (!isPossible()) {
+        if (!isPossible() || isSuperseded) {
             return;
         }
         Task now = task;
@@ -240,7 +247,11 @@ public final class ForcedStackChange {
                 && done.why().isEmpty()
                 && offeredToken.equals(Optional.of(done.token()))
                 && state.isDurable()) {
-            recovery.abandonLog();
+            recovery.suspendLog();
+            isSuperseded = true;
+            if (task == null || task.result.isEmpty()) {
+                recovery.abandonLog();
+            }
         }
     }
 
@@ -260,7 +271,10 @@ public final class ForcedStackChange {
     /** Continues without the members that do not answer. */
     public void tick(long nowNanos) {
         Task now = task;
-        if (now == null || nowNanos < now.untilNanos) {
+        if (now != null && now.result.isPresent()) {
+            awaitSnapshot(now, now.result.get());
+        }
+        if (task == null || now == null || nowNanos < now.untilNanos) {
             return;
         }
         if (now.chosen.isEmpty() && now.isAutomatic) {
@@ -273,8 +287,8 @@ public final class ForcedStackChange {
             finish(
                     now,
                     new Outcome.Unknown<>(now.chosen.get().name()
-                            + ", which has the longest log, was asked to continue and has not answered; check"
-                            + " the view on that node"));
+                            + ", which has the longest log, was asked to continue and has not confirmed it; check"
+                            + " the view on that node before you move any log away"));
         }
     }
 
@@ -288,7 +302,13 @@ public final class ForcedStackChange {
         if (refusal.isEmpty()) {
             offeredToken = Optional.of(token);
         }
-        return new Offer(token, describe(), hasStopped(), recovery.isLogUnread(), refusal.orElse(""));
+        long lastIndex = state.lastIndex()
+                + recovery.salvage().entries().stream()
+                        .mapToLong(UndeliveredTail.Entry::indexes)
+                        .sum();
+        long timeline = state.lineage().timelineAt(Long.MAX_VALUE);
+        return new Offer(
+                token, describe(), lastIndex, timeline, hasStopped(), recovery.isLogUnread(), refusal.orElse(""));
     }
 
     private long timeoutNanos() {
@@ -317,7 +337,7 @@ public final class ForcedStackChange {
             return;
         }
         Map<String, StateCopy> copies = new HashMap<>();
-        now.offers.forEach((id, offer) -> copies.put(id.name(), offer.copy()));
+        now.offers.forEach((id, offer) -> copies.put(id.name(), offer.rankAmong(now.offers.values())));
         String self = context.self().name();
         Force force = now.evenIfOrdering ? Force.EVEN_IF_ORDERING : Force.IF_BLOCKED;
         Decision decision = RecoveryPolicy.decide(
@@ -418,11 +438,18 @@ public final class ForcedStackChange {
                 missing.remove(id.name());
             }
         });
-        finish(
-                now,
-                new Outcome.Done<>(
-                        Receipt.NONE,
-                        new StackChangeResult(done.epoch(), done.index(), done.line(), List.copyOf(missing))));
+        now.result = Optional.of(new StackChangeResult(done.epoch(), done.index(), done.line(), List.copyOf(missing)));
+        awaitSnapshot(now, now.result.get());
+    }
+
+    /** Until the new log is on disk, a crash would undo the change. The operator must not move the other logs away before that. */
+    private void awaitSnapshot(Task now, StackChangeResult result) {
+        Optional<Activity> activity = recovery.activityOf(now.chosen.orElseThrow(), result.line());
+        if (!state.isDurable() || activity.equals(Optional.of(Activity.READY))) {
+            finish(now, new Outcome.Done<>(Receipt.NONE, result));
+        } else if (activity.isPresent()) {
+            now.untilNanos = context.now() + 2 * timeoutNanos();
+        }
     }
 
     private void finish(Task now, Outcome<StackChangeResult> outcome) {
@@ -437,6 +464,9 @@ public final class ForcedStackChange {
             LOG.warn("CONSORT-H303 group={} member={} FORCE outcome=\"{}\"", context.name(), context.self(), outcome);
         }
         settle(now.outcome, outcome);
+        if (isSuperseded) {
+            recovery.abandonLog();
+        }
     }
 
     private void settle(CompletableFuture<Outcome<StackChangeResult>> waiting, Outcome<StackChangeResult> outcome) {

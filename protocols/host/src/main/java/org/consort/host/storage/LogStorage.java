@@ -160,6 +160,19 @@ public final class LogStorage implements EpochLog.Owner {
         all.clear();
     }
 
+    /** Like {@link #suspend}, and marks the files as {@link LogFiles#ABANDONED}. */
+    public void abandon() {
+        suspend();
+        context.executors().storage().execute(() -> {
+            try {
+                LogFiles.touch(disk, LogFiles.ABANDONED);
+            } catch (IOException e) {
+                LOG.error(
+                        "CONSORT-H405 group={} the log can't be marked as abandoned: {}", context.name(), e.toString());
+            }
+        });
+    }
+
     public void burstEnd(GroupSnapshot.Source state, long nowNanos) {
         LogCompactor compactor = present;
         if (compactor != null) {

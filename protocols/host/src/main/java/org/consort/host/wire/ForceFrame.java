@@ -1,5 +1,6 @@
 package org.consort.host.wire;
 
+import java.util.Collection;
 import java.util.List;
 import org.consort.ProtocolStack;
 import org.consort.spi.ByteReader;
@@ -32,15 +33,41 @@ public sealed interface ForceFrame {
     /**
      * A member's answer.
      *
+     * @param lastIndex the last entry of its log, applied or not
+     * @param timeline the last one that it has applied; see {@link LogAnnouncement#timeline}
      * @param hasStopped as in {@link Ask}
      * @param isLogUnread whether its log may have more entries than the copy, which the protocol can't read
      * @param refusal why it can't run the stack; empty if it can
      */
-    record Offer(long token, StateCopy copy, boolean hasStopped, boolean isLogUnread, String refusal)
+    record Offer(
+            long token,
+            StateCopy copy,
+            long lastIndex,
+            long timeline,
+            boolean hasStopped,
+            boolean isLogUnread,
+            String refusal)
             implements ForceFrame {
+
+        /** The copy by which this offer ranks. An unread log has no tail to compare, so it comes last if a readable one has all that it has applied. */
+        public StateCopy rankAmong(Collection<Offer> all) {
+            return isLogUnread && all.stream().anyMatch(this::isIncludedIn)
+                    ? new StateCopy(copy.kind(), copy.isDurable(), copy.line(), copy.epoch(), 0)
+                    : copy;
+        }
+
+        /** The tail of a log on an earlier timeline may have other entries. */
+        private boolean isIncludedIn(Offer other) {
+            return !other.isLogUnread
+                    && other.copy.epoch() == copy.epoch()
+                    && (other.timeline == timeline ? other.lastIndex : other.copy.index()) >= copy.index();
+        }
+
         @Override
         public ByteWriter write(ByteWriter out) {
             return copy.write(out.putByte(2).putLong(token))
+                    .putLong(lastIndex)
+                    .putLong(timeline)
                     .putFlag(hasStopped)
                     .putFlag(isLogUnread)
                     .putText(refusal);
@@ -93,7 +120,15 @@ public sealed interface ForceFrame {
         long token = in.getLong();
         ForceFrame frame = switch (kind) {
             case 1 -> new Ask(token, in.getLong(), in.getFlag(), readStack(in));
-            case 2 -> new Offer(token, StateCopy.read(in), in.getFlag(), in.getFlag(), in.getText());
+            case 2 ->
+                new Offer(
+                        token,
+                        StateCopy.read(in),
+                        in.getLong(),
+                        in.getLong(),
+                        in.getFlag(),
+                        in.getFlag(),
+                        in.getText());
             case 3 -> new Go(token, in.getLong(), in.getFlag(), in.getFlag(), readStack(in));
             case 4 -> new Done(token, in.getLong(), in.getLong(), in.getLong(), readNames(in), in.getText());
             default -> throw new MalformedException("a force frame of unknown kind " + kind);

@@ -17,6 +17,7 @@ import org.consort.Force;
 import org.consort.View;
 import org.consort.host.policy.RecoveryPolicy.Action;
 import org.consort.host.policy.RecoveryPolicy.Decision;
+import org.consort.host.wire.ForceFrame.Offer;
 import org.consort.host.wire.StateCopy;
 import org.consort.host.wire.StateCopy.Kind;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,43 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RecoveryPolicyTest {
 
     private static final List<String> NAMES = List.of("a", "b", "c");
+
+    /** Node a has applied 100 entries and stored 110. Node b has applied more, but can't read its log. */
+    @ParameterizedTest
+    @CsvSource({"105, 1, a", "110, 1, a", "111, 1, b", "105, 2, b", "100, 2, a"})
+    void an_unread_log_prevails_only_if_no_readable_one_has_its_state(long index, long timeline, String winner) {
+        Offer readable = offer(100, List.of(1L, 110L), 110, 1);
+        Offer unread = offer(index, List.of(), index, timeline);
+
+        assertEquals(winner, forced(readable, unread));
+    }
+
+    @Test
+    void an_unread_log_never_prevails_over_a_node_that_has_applied_more() {
+        assertEquals(
+                "b",
+                forced(
+                        offer(106, List.of(2L, 108L), 108, 2),
+                        offer(100, List.of(2L, 110L), 110, 1),
+                        offer(105, List.of(), 105, 2)));
+    }
+
+    private static Offer offer(long index, List<Long> tail, long lastIndex, long timeline) {
+        StateCopy copy = new StateCopy(Kind.LOG, true, 1, 1, index, tail, Optional.empty());
+        return new Offer(0, copy, lastIndex, timeline, false, tail.isEmpty(), "");
+    }
+
+    /** The node that continues if the operator insists at node a. */
+    private static String forced(Offer... offers) {
+        Map<String, StateCopy> copies = new HashMap<>();
+        for (int i = 0; i < offers.length; i++) {
+            copies.put(NAMES.get(i), offers[i].rankAmong(List.of(offers)));
+        }
+        String node = RecoveryPolicy.decide(
+                        "a", copies.remove("a"), copies, Unheard.NOBODY, Optional.of(Force.EVEN_IF_ORDERING))
+                .node();
+        return node.isEmpty() ? "a" : node;
+    }
 
     /** Node b decides, and a has answered. The columns: b's copy, a's copy, what is unheard, the force, and the action. */
     @ParameterizedTest
