@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,7 +21,12 @@ import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.View;
 import org.consort.VoterId;
+import org.consort.control.machine.ControlFactory;
 import org.consort.quorum.QuorumFactory;
+import org.consort.spi.MemoryShare;
+import org.consort.spi.Settings;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.ModelFactory;
 import org.consort.testkit.sim.Application;
 import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.Fault;
@@ -45,10 +51,14 @@ final class DurableScenario implements Application {
 
     final Schedule schedule;
 
+    /** The nodes that start with a quarter of the usual heap. */
+    final Set<String> smallNodes = new HashSet<>();
+
     /** The outcomes of the forced changes so far. */
     final List<Outcome<?>> forced = new ArrayList<>();
 
     private final List<Schedule.Timed> faults = new ArrayList<>();
+    private List<ModelFactory> models = List.of();
     private final List<Step> steps = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
     private final Map<String, Process> processes = new TreeMap<>();
@@ -125,6 +135,27 @@ final class DurableScenario implements Application {
     DurableScenario withSetting(String key, String value) {
         plan = plan.with(Map.of(key, value));
         return this;
+    }
+
+    /** Adds a model that claims to hold this much. */
+    DurableScenario withStateOf(long bytes) {
+        ModelFactory large = new WrappedFactory(new ControlFactory()) {
+            @Override
+            public Model create(Settings settings, Group group) {
+                Model model = wrapped.create(settings, group);
+                return withMachine(model, context -> {
+                    context.memory().reportState(bytes);
+                    return model.machine(context);
+                });
+            }
+        };
+        models = List.of(large);
+        return this;
+    }
+
+    @Override
+    public List<ModelFactory> models(String node) {
+        return models;
     }
 
     DurableScenario withLoadEvery(long millis) {
@@ -212,6 +243,11 @@ final class DurableScenario implements Application {
     @Override
     public void forced(Outcome<?> outcome) {
         forced.add(outcome);
+    }
+
+    @Override
+    public long heapBytes(String node) {
+        return MemoryShare.NOMINAL_HEAP_BYTES / (smallNodes.contains(node) ? 4 : 1);
     }
 
     @Override

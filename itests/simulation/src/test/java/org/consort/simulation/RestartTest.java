@@ -345,6 +345,30 @@ class RestartTest {
                 .run();
     }
 
+    /** After the power cut, the group is blocked for a moment, and the small node may have the longest log. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void a_node_that_restarts_with_a_small_heap_is_refused_unless_its_vote_is_needed(long seed) {
+        String small = node(seed);
+        String other = node(seed + 1);
+        String third = node(seed + 2);
+        Consumer<Process> isRefused = process -> assertTrue(
+                process.group().stateDetail().contains("raise -Xmx"),
+                process.group().stateDetail());
+        DurableScenario scenario = new DurableScenario(seed, 3).withStateOf(1 << 30);
+        scenario.start("d")
+                .check("a", process -> scenario.smallNodes.addAll(List.of(small, "d")))
+                .then(new Fault.KillAll(true, 50), 1_500)
+                .servesWithin(other, 100)
+                .has(other, status -> !status.has(Kind.STORE_NEARLY_FULL))
+                .check(small, isRefused)
+                .check("d", isRefused)
+                .kill(third)
+                .servesWithin(other, 2_000)
+                .has(other, status -> status.has(Kind.STORE_NEARLY_FULL))
+                .run();
+    }
+
     @Test
     void force_is_suggested_only_when_a_majority_stays_out_of_reach() {
         Consumer<Process> advises =

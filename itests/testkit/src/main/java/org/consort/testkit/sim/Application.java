@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.Outcome;
+import org.consort.spi.MemoryShare;
 import org.consort.spi.model.ModelFactory;
 
 /** Code of a test that runs in the processes of a {@link ClusterSim}, whether or not they are in the group. */
@@ -51,6 +52,11 @@ public interface Application {
 
     /** A {@link Fault.Force} has its outcome. */
     default void forced(Outcome<?> outcome) {}
+
+    /** The maximum heap of the process that this node starts now. */
+    default long heapBytes(String node) {
+        return MemoryShare.NOMINAL_HEAP_BYTES;
+    }
 
     /** Whether the test chooses the voters of a durable group. If not, a simulated operator gives every member a vote. */
     default boolean changesVoters() {

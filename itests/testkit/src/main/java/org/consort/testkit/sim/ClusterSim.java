@@ -363,7 +363,8 @@ public final class ClusterSim {
         ConsortNode.open(
                         NodeSettings.named(name),
                         modules,
-                        new SimEnvironment(process, disk(name).locked()))
+                        new SimEnvironment(
+                                process, disk(name).locked(), application().heapBytes(name)))
                 .join(plan.group(schedule, name), modules.recorder())
                 .listen(new GroupListener() {
                     @Override
@@ -387,7 +388,10 @@ public final class ClusterSim {
             copies.add(ConsortNode.open(
                             NodeSettings.named(name),
                             modules,
-                            new SimEnvironment(process, disk(name).fromImage()))
+                            new SimEnvironment(
+                                    process,
+                                    disk(name).fromImage(),
+                                    application().heapBytes(name)))
                     .join(plan.group(schedule, name).seeds(seeds), modules.recorder()));
         }
     }

@@ -14,7 +14,6 @@ import org.consort.host.runtime.CrashReporter;
 import org.consort.host.runtime.DataDirectory;
 import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.Environment;
-import org.consort.spi.MemoryShare;
 
 /** The environment of a simulated process: simulated threads, virtual time, seeded randomness. */
 final class SimEnvironment implements Environment {
@@ -27,8 +26,10 @@ final class SimEnvironment implements Environment {
     private final DataDirectory directory;
     private final SimDisk disk;
     private final SeededRandom random;
+    private final long heapBytes;
 
-    SimEnvironment(SimProcess process, SimDisk disk) {
+    SimEnvironment(SimProcess process, SimDisk disk, long heapBytes) {
+        this.heapBytes = heapBytes;
         this.process = process;
         this.disk = disk;
         this.directory = new DataDirectory(disk.directory(), disk::freeBytes);
@@ -64,7 +65,7 @@ final class SimEnvironment implements Environment {
 
     @Override
     public long heapBytes() {
-        return MemoryShare.NOMINAL_HEAP_BYTES;
+        return heapBytes;
     }
 
     @Override

@@ -50,8 +50,10 @@ final class SimNode {
         this.random = sim.context().random.split();
         this.modules = new SimModules(sim, process);
         this.readRandom = new SeededRandom(sim.schedule().seed() ^ name.hashCode());
-        ConsortNode node =
-                ConsortNode.open(NodeSettings.named(name), modules, new SimEnvironment(process, sim.disk(name)));
+        ConsortNode node = ConsortNode.open(
+                NodeSettings.named(name),
+                modules,
+                new SimEnvironment(process, sim.disk(name), sim.application().heapBytes(name)));
         GroupSettings settings = sim.plan().group(sim.schedule(), name);
         ModelFactory[] own = Stream.concat(Stream.of(modules.recorder()), sim.application().models(name).stream())
                 .toArray(ModelFactory[]::new);

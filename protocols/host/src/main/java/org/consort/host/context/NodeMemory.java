@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.Member;
 import org.consort.View;
@@ -32,6 +33,9 @@ public final class NodeMemory {
 
     private static final String FULL = "the store is at least 90 %% full, and the heap of %s limits it."
             + " Delete data, or raise -Xmx there and on all nodes of that size";
+
+    private static final String TOO_SMALL =
+            "the joiner's heap is too small for the group's state: raise -Xmx to what the members have, and start the node again";
 
     private final long heapBytes;
     private final List<GroupMemory> groups = new ArrayList<>();
@@ -123,11 +127,13 @@ public final class NodeMemory {
             return warning;
         }
 
-        /** Whether a joiner would lower the limit for the state so far that the store is nearly full. */
-        public boolean isTooSmall(Member joiner) {
+        /** Present if a joiner would lower the limit for the state so far that the store is nearly full. */
+        public Optional<String> refusal(Member joiner) {
             long limitBytes = MemoryShare.STATE.of(heapOf(joiner));
             // With the same -Xmx, the serial collector reports 3 % less than G1.
-            return limitBytes < smallest.stateBytes() / 20 * 19 && isNearlyFull(usedBytes(), limitBytes);
+            return limitBytes < smallest.stateBytes() / 20 * 19 && isNearlyFull(usedBytes(), limitBytes)
+                    ? Optional.of(TOO_SMALL)
+                    : Optional.empty();
         }
 
         /** The budget of the model in this slot. */

@@ -16,7 +16,6 @@ import org.consort.host.state.GroupState;
 import org.consort.host.wire.JoinRequest;
 import org.consort.host.wire.LogAnnouncement;
 import org.consort.host.wire.ModuleVersion;
-import org.consort.host.wire.StateCopy;
 import org.consort.spi.protocol.ProtocolFactory;
 
 /**
@@ -24,9 +23,6 @@ import org.consort.spi.protocol.ProtocolFactory;
  * so now. The joiner shows the reason to its operator, and asks again. The rules do not apply to a node that founds the group. Group's thread.
  */
 public final class AdmissionPolicy implements MembershipListener {
-
-    private static final String TOO_SMALL =
-            "the joiner's heap is too small for the group's state: raise -Xmx to what the members have, and start the node again";
 
     private final MemberContext context;
     private final GroupState state;
@@ -59,13 +55,9 @@ public final class AdmissionPolicy implements MembershipListener {
         return refusedByGroup(request.joiner(), view);
     }
 
-    /** The same for a node that restarts from its log. A blocked group may need its vote, whatever its size. */
+    /** Which module a node that restarts from its log has to install. */
     public Optional<String> refusal(LogAnnouncement node) {
-        boolean isDispensable = state.describe().kind() == StateCopy.Kind.ACTIVE
-                && !state.view().contains(node.sender().id());
-        return isDispensable && context.memory().isTooSmall(node.sender())
-                ? Optional.of(TOO_SMALL)
-                : moduleMismatch(node.protocols(), node.abstractions());
+        return moduleMismatch(node.protocols(), node.abstractions());
     }
 
     /** Why a node that may join has to wait; empty if it need not. */
@@ -130,8 +122,9 @@ public final class AdmissionPolicy implements MembershipListener {
 
     /** Why the group can't work with the joiner in the view; empty if it can. The answer may change during a transfer. */
     Optional<String> refusedByGroup(Member joiner, View view) {
-        if (context.memory().isTooSmall(joiner)) {
-            return Optional.of(TOO_SMALL);
+        Optional<String> tooSmall = context.memory().refusal(joiner);
+        if (tooSmall.isPresent()) {
+            return tooSmall;
         }
         List<Member> members = new ArrayList<>(view.members());
         members.removeIf(member -> member.name().equals(joiner.name()));

@@ -22,6 +22,8 @@ import org.consort.host.state.GroupState;
 import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.LogAnnouncement;
 import org.consort.host.wire.LogAnnouncement.Activity;
+import org.consort.host.wire.LogAnnouncement.Cause;
+import org.consort.host.wire.LogAnnouncement.Refusal;
 import org.consort.host.wire.StateCopy;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
@@ -40,7 +42,11 @@ public final class Replicas {
     private static final String RUNBOOK =
             ". Both keep their data. Stop all nodes of the wrong side, and move their logs away; see 'Two nodes refuse each other' in docs/operations/durable-groups.md";
 
-    private static final String DUPLICATE = "two nodes are running as ";
+    private static final String OTHER_ID =
+            "the logs of %s and %s have different group IDs, %x and %x: that of %s was founded, restored or forced later";
+    private static final String OTHER_HISTORY =
+            "the log of %s has committed entries that are not in the history of %s: a disk was copied, has lost data, or is too old to compare";
+    private static final String NAMESAKE = "two nodes are running as %s, one of them at %s: a disk was copied";
 
     /** After this many suspicion timeouts, a missing majority or a duplicate node is taken to be permanent. */
     private static final int PATIENCE_FACTOR = 15;
@@ -50,20 +56,23 @@ public final class Replicas {
         final long sinceNanos;
         LogAnnouncement last;
         long heardNanos;
-        String refusal = "";
+        Refusal refusal = Refusal.NONE;
+
+        /** Whether the group has been blocked without this voter. It then takes part whatever its size. */
+        boolean isNeeded;
 
         Contact(LogAnnouncement first, long nowNanos) {
             last = first;
             sinceNanos = nowNanos;
         }
 
-        /** Why either side refuses the other; empty if neither does. */
-        String conflict() {
-            return refusal.isEmpty() ? last.refusal() : refusal;
+        /** Why either side refuses the other. */
+        Refusal conflict() {
+            return refusal.exists() ? refusal : last.refusal();
         }
 
         boolean isAccepted() {
-            return conflict().isEmpty() && last.acceptedIndex() > 0;
+            return !conflict().exists() && last.acceptedIndex() > 0;
         }
     }
 
@@ -83,10 +92,11 @@ public final class Replicas {
     private boolean isFrozen;
     private long nextAnnouncementNanos = Long.MIN_VALUE;
     private long majorityNanos;
+    private long unblockedNanos = Long.MIN_VALUE;
     private boolean lacksMajority;
     private String warning = "";
 
-    /** @param admission says why the group can't work with a node whose log is in order */
+    /** @param admission says which module a node lacks */
     public Replicas(
             MemberContext context,
             GroupState state,
@@ -125,12 +135,8 @@ public final class Replicas {
         check(contact);
         if (isDuplicate(contact, nowNanos)) {
             // Otherwise this process would cast the other one's vote as soon as some node loses sight of that.
-            LOG.error(
-                    "CONSORT-H414 group={} dir={} {}",
-                    context.name(),
-                    context.disk().where(),
-                    contact.conflict());
-            context.finish(MemberContext.End.FAILED, contact.conflict());
+            log(contact.conflict().why());
+            context.finish(MemberContext.End.FAILED, contact.conflict().why());
             return;
         }
         if (isNew && !peers.isGone(from)) {
@@ -181,7 +187,7 @@ public final class Replicas {
                     wantsAnswer,
                     isFrozen || view.contains(to.id()) ? 0 : view.number(),
                     contact == null ? 0 : contact.last.copy().index(),
-                    contact == null ? "" : contact.refusal);
+                    contact == null ? Refusal.NONE : contact.refusal);
             peers.send(to.id(), FrameKind.LOG_ANNOUNCEMENT, announcement.write(new ByteWriter()), nowNanos);
         }
     }
@@ -217,32 +223,38 @@ public final class Replicas {
     }
 
     private void check(Contact contact) {
-        LogAnnouncement other = contact.last;
+        long blockedNanos = context.now() - Math.max(unblockedNanos, contact.sinceNanos);
+        contact.isNeeded |=
+                blockedNanos > 2 * suspicionNanos && state.voters().ids().contains(VoterId.of(contact.last.sender()));
+        contact.refusal = refusal(contact.last, contact.isNeeded);
+    }
+
+    private Refusal refusal(LogAnnouncement other, boolean isNeeded) {
         String self = context.self().name();
         String name = other.sender().name();
-        // Of two nodes, the one that is ahead can compare their histories.
+        long line = other.copy().line();
+        // Of two nodes, the one that is ahead can compare their histories, and knows which models the group has.
         boolean isAhead = !isFrozen && other.copy().index() <= state.lastIndex();
-        String conflict = "";
-        if (other.copy().line() != own().line()) {
-            boolean isNewer =
-                    View.startMillis(own.line()) > View.startMillis(other.copy().line());
-            conflict =
-                    "the logs of %s and %s have different group IDs, %x and %x: that of %s was founded, restored or forced later"
-                            .formatted(self, name, own.line(), other.copy().line(), isNewer ? self : name);
+        if (line != own().line()) {
+            String newer = View.startMillis(own.line()) > View.startMillis(line) ? self : name;
+            return conflict(Cause.OTHER_LOG, OTHER_ID.formatted(self, name, own.line(), line, newer));
         } else if (isAhead && state.lineage().timelineAt(other.copy().index()) != other.timeline()) {
-            conflict =
-                    "the log of %s has committed entries that are not in the history of %s: a disk was copied, has lost data, or is too old to compare"
-                            .formatted(name, self);
+            return conflict(Cause.OTHER_LOG, OTHER_HISTORY.formatted(name, self));
         } else if (hasLivingNamesake(other.sender())) {
-            conflict = DUPLICATE + name + ", one of them at " + other.sender().addresses() + ": a disk was copied";
+            return conflict(
+                    Cause.DUPLICATE, NAMESAKE.formatted(name, other.sender().addresses()));
+        } else if (other.copy().isMember() || other.activity() == Activity.PARKED) {
+            return Refusal.NONE;
         }
-        contact.refusal = conflict.isEmpty() ? "" : conflict + RUNBOOK;
-        if (conflict.isEmpty() && isAhead && !other.copy().isMember() && other.activity() != Activity.PARKED) {
-            contact.refusal = admission
-                    .apply(other)
-                    .map(why -> "the group refuses " + name + ": " + why)
-                    .orElse("");
-        }
+        boolean mayBeSmall = isNeeded || state.view().contains(other.sender().id());
+        return (mayBeSmall ? Optional.<String>empty() : context.memory().refusal(other.sender()))
+                .or(() -> isAhead ? admission.apply(other) : Optional.empty())
+                .map(why -> new Refusal(Cause.UNFIT, "the group refuses " + name + ": " + why))
+                .orElse(Refusal.NONE);
+    }
+
+    private static Refusal conflict(Cause cause, String what) {
+        return new Refusal(cause, what + RUNBOOK);
     }
 
     /** A member goes first, and otherwise the process that was heard first. */
@@ -253,7 +265,7 @@ public final class Replicas {
                         .isPresent());
         Stream<Member> others = contacts.values().stream()
                 .filter(other ->
-                        other.conflict().isEmpty() || other.last.sender().equals(process))
+                        !other.conflict().exists() || other.last.sender().equals(process))
                 .map(other -> other.last.sender());
         return process.name().equals(context.self().name())
                 || Stream.concat(members, others)
@@ -268,8 +280,8 @@ public final class Replicas {
     private boolean isDuplicate(Contact contact, long nowNanos) {
         LogAnnouncement other = contact.last;
         if (own().isMember()
-                || !other.refusal().startsWith(DUPLICATE)
-                || !contact.conflict().startsWith(DUPLICATE)) {
+                || other.refusal().cause() != Cause.DUPLICATE
+                || contact.conflict().cause() != Cause.DUPLICATE) {
             return false;
         }
         if (!other.sender().name().equals(context.self().name())) {
@@ -317,7 +329,7 @@ public final class Replicas {
     /** For the hot path. */
     public boolean isRefused(MemberId id) {
         Contact contact = contacts.isEmpty() ? null : contacts.get(id);
-        return contact != null && !contact.conflict().isEmpty();
+        return contact != null && contact.conflict().exists();
     }
 
     private void report(long nowNanos) {
@@ -325,25 +337,33 @@ public final class Replicas {
         String found = contacts.values().stream()
                 .filter(contact -> nowNanos - contact.sinceNanos > 2 * suspicionNanos)
                 .map(Contact::conflict)
-                .filter(why -> why.endsWith(RUNBOOK))
+                .filter(refusal -> refusal.exists() && refusal.cause() != Cause.UNFIT)
+                .map(Refusal::why)
                 .findFirst()
                 .orElse("");
+        if (state.stalled().isEmpty()) {
+            unblockedNanos = nowNanos;
+        }
         if (state.stalled().isEmpty() || hasMajority()) {
             majorityNanos = nowNanos;
         }
         boolean lacks = nowNanos - majorityNanos > PATIENCE_FACTOR * suspicionNanos;
         if (!found.isEmpty() && !found.equals(warning)) {
-            LOG.error(
-                    "CONSORT-H414 group={} dir={} {}",
-                    context.name(),
-                    context.disk().where(),
-                    found);
+            log(found);
         }
         if (!found.equals(warning) || lacks != lacksMajority) {
             warning = found;
             lacksMajority = lacks;
             context.statusChanged();
         }
+    }
+
+    private void log(String conflict) {
+        LOG.error(
+                "CONSORT-H414 group={} dir={} {}",
+                context.name(),
+                context.disk().where(),
+                conflict);
     }
 
     /** A stalled node hears from all nodes in reach that have a log. */
@@ -363,7 +383,8 @@ public final class Replicas {
     Optional<String> conflict() {
         return contacts.values().stream()
                 .map(Contact::conflict)
-                .filter(why -> !why.isEmpty())
+                .filter(Refusal::exists)
+                .map(Refusal::why)
                 .findFirst();
     }
 

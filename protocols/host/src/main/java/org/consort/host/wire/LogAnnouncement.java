@@ -16,7 +16,7 @@ import org.consort.spi.protocol.MemberCodec;
  * @param abstractions as in {@link JoinRequest}
  * @param viewWithout the number of the sender's view if the receiver is not in it; otherwise 0
  * @param acceptedIndex the index in the receiver's last announcement; 0 if there was none
- * @param refusal why the sender does not work with the receiver; empty if it does
+ * @param refusal why the sender does not work with the receiver
  */
 public record LogAnnouncement(
         Member sender,
@@ -28,7 +28,27 @@ public record LogAnnouncement(
         boolean wantsAnswer,
         long viewWithout,
         long acceptedIndex,
-        String refusal) {
+        Refusal refusal) {
+    /** @param why for the operator */
+    public record Refusal(Cause cause, String why) {
+        public static final Refusal NONE = new Refusal(Cause.NONE, "");
+
+        public boolean exists() {
+            return cause != Cause.NONE;
+        }
+    }
+
+    /** Why a node is refused. */
+    public enum Cause {
+        NONE,
+        /** It lacks a module, or its heap is too small. */
+        UNFIT,
+        /** Its log has another group ID, or another history. */
+        OTHER_LOG,
+        /** Another living process has its name. */
+        DUPLICATE
+    }
+
     /** What the sender does with its log. */
     public enum Activity {
         /** Its protocol does not run. */
@@ -46,7 +66,8 @@ public record LogAnnouncement(
         return out.putFlag(wantsAnswer)
                 .putLong(viewWithout)
                 .putLong(acceptedIndex)
-                .putText(refusal);
+                .putByte(refusal.cause().ordinal())
+                .putText(refusal.why());
     }
 
     public static LogAnnouncement read(ByteReader in) {
@@ -60,7 +81,7 @@ public record LogAnnouncement(
                 in.getFlag(),
                 in.getLong(),
                 in.getLong(),
-                in.getText());
+                new Refusal(in.getEnum(Cause.values()), in.getText()));
         in.atEnd();
         return read;
     }

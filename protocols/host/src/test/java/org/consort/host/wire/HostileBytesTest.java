@@ -76,7 +76,7 @@ class HostileBytesTest {
                                 true,
                                 4,
                                 5,
-                                "why")
+                                new LogAnnouncement.Refusal(LogAnnouncement.Cause.UNFIT, "why"))
                         .write(new ByteWriter())
                         .toBytes(),
                 side(random).write(new ByteWriter()).toBytes(),
