@@ -21,7 +21,10 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.GroupListener;
+import org.consort.Member;
+import org.consort.MemberId;
 import org.consort.Message;
+import org.consort.View;
 import org.consort.control.Change;
 import org.consort.control.Control;
 import org.consort.control.InlineHandler;
@@ -42,6 +45,7 @@ import org.consort.services.machine.ServicesFactory;
 import org.consort.spi.Settings;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
+import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 import org.consort.testkit.sim.Application;
 import org.consort.testkit.sim.ClusterSim;
@@ -68,6 +72,7 @@ class OutageTest {
 
     private enum Flaw {
         NONE,
+        SHOWS_THE_REPLAY,
         CLOCKS_STAND_STILL,
         CLOCKS_RUN_FAST
     }
@@ -80,9 +85,14 @@ class OutageTest {
 
     @ParameterizedTest
     @Tag("full")
-    @CsvSource({"CLOCKS_STAND_STILL, a row expires late", "CLOCKS_RUN_FAST, a row expires early"})
+    @CsvSource({
+        "SHOWS_THE_REPLAY, the event goes back",
+        "CLOCKS_STAND_STILL, a row expires late",
+        "CLOCKS_RUN_FAST, a row expires early"
+    })
     void a_planted_flaw_is_caught(Flaw flaw, String violation) {
-        assertTrue(run(0, flaw).contains(violation));
+        Set<String> found = run(flaw == Flaw.SHOWS_THE_REPLAY ? 3 : 0, flaw);
+        assertTrue(found.contains(violation), found::toString);
     }
 
     private static Set<String> run(long seed, Flaw flaw) {
@@ -238,6 +248,7 @@ class OutageTest {
                     case NONE -> model.machine(withClocks(context, nanos));
                     case CLOCKS_STAND_STILL -> model.machine(withClocks(context, () -> 0));
                     case CLOCKS_RUN_FAST -> model.machine(withClocks(context, () -> 2 * nanos.getAsLong()));
+                    case SHOWS_THE_REPLAY -> showsReplay(model.machine(context), group.self());
                 });
             }
         };
@@ -251,6 +262,26 @@ class OutageTest {
                     case "nanoTime" -> nanos.getAsLong();
                     case "wallClockMillis" -> TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong());
                     default -> method.invoke(context, arguments);
+                });
+    }
+
+    /** An excluded member can't take this machine's state over, and replays its log. The machine believes that it is in each of those views. */
+    private static StateMachine showsReplay(StateMachine machine, MemberId id) {
+        return (StateMachine) Proxy.newProxyInstance(
+                OutageTest.class.getClassLoader(), new Class<?>[] {StateMachine.class}, (self, method, arguments) -> {
+                    if (arguments != null && arguments[0] instanceof View view && !view.contains(id)) {
+                        List<Member> members = new ArrayList<>(view.members());
+                        members.add(new Member(view.nextOrdinal(), id, Map.of(), Map.of()));
+                        arguments[0] = new View(
+                                view.line(),
+                                view.number(),
+                                view.index(),
+                                view.policy(),
+                                view.quorumOf(),
+                                view.nextOrdinal() + 1,
+                                members);
+                    }
+                    return method.getName().equals("isComplete") ? false : method.invoke(machine, arguments);
                 });
     }
 }
