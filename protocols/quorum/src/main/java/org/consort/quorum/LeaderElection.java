@@ -7,7 +7,7 @@ import org.consort.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /** Elects a leader (§3.4), after a pre-vote that disturbs nobody (§9.6). */
-final class LeaderElection implements VotePredicate {
+final class LeaderElection {
 
     private static final long MILLI = 1_000_000;
     private static final long STAGGER_NANOS = 15 * MILLI;
@@ -21,15 +21,16 @@ final class LeaderElection implements VotePredicate {
     private final MemberStatus status;
     private final CommitDelivery delivery;
     private final ElectionTimer timer;
-    private final BitSet votes = new BitSet();
-    /** The votes of the term in which this member was last a candidate, see {@link #onStoredVote}. */
-    private final BitSet ballots = new BitSet();
-
+    private final Votes preVotes = new Votes();
+    private final Votes votes = new Votes();
     private final BitSet requested = new BitSet();
     private final List<PendingResponse> pendingResponses = new ArrayList<>();
     private @Nullable MemberId lost;
     private long lostTerm = -1;
-    private long ballotTerm = -1;
+
+    /** The term of {@link #votes}; -1 once this member has won it. */
+    private long candidateTerm = -1;
+
     private boolean wasStoring;
     private long dueNanos;
     private long attempt;
@@ -132,11 +133,8 @@ final class LeaderElection implements VotePredicate {
                 && context.durable().failureReason().isEmpty()) {
             resetTimeout(nowNanos);
             term.becomeCandidate(context.self());
-            ballotTerm = term.number();
-            ballots.clear();
-            ballots.set(context.seat());
-            requestVotes();
-            count(nowNanos);
+            candidateTerm = term.number();
+            request(votes, nowNanos);
         }
     }
 
@@ -156,8 +154,9 @@ final class LeaderElection implements VotePredicate {
         }
         pendingResponses.clear();
         boolean asks = term.role() == TermState.Role.PRE_CANDIDATE || term.role() == TermState.Role.CANDIDATE;
+        Votes granted = term.role() == TermState.Role.CANDIDATE ? votes : preVotes;
         for (Voter voter : asks ? log.nextConfig().all() : List.<Voter>of()) {
-            if (!requested.get(voter.seat()) && !votes.get(voter.seat()) && requestVote(voter)) {
+            if (!requested.get(voter.seat()) && !granted.has(voter.seat()) && requestVote(voter)) {
                 requested.set(voter.seat());
             }
         }
@@ -225,44 +224,26 @@ final class LeaderElection implements VotePredicate {
         if (term.advanceTo(answer.term())) {
             shortenTimeout(nowNanos);
         }
-        if (context.durable().isDurable() && !answer.isPreVote()) {
-            onStoredVote(from, answer);
+        if (!answer.granted() || answer.requestTerm() != term.number()) {
             return;
         }
-        TermState.Role role = answer.isPreVote() ? TermState.Role.PRE_CANDIDATE : TermState.Role.CANDIDATE;
-        if (!answer.granted() || answer.requestTerm() != term.number() || term.role() != role) {
-            return;
-        }
-        add(from, votes);
-        count(nowNanos);
-    }
-
-    /** A vote is sent when it is on disk. It counts however late that is, even if the candidate has begun another pre-vote. */
-    private void onStoredVote(MemberId from, VoteResponse answer) {
-        if (answer.granted() && answer.requestTerm() == ballotTerm && ballotTerm == term.number()) {
-            add(from, ballots);
-            if (context.quorum().of(log.config(), ballots::get)) {
-                becomeLeader();
-            }
-        }
-    }
-
-    private void add(MemberId from, BitSet to) {
+        Votes granted = answer.isPreVote() ? preVotes : votes;
         for (Voter voter : log.nextConfig().all()) {
             if (voter.id().equals(from)) {
-                to.set(voter.seat());
+                granted.seats.set(voter.seat());
             }
         }
+        count(granted, nowNanos);
     }
 
-    private void becomeLeader() {
-        ballotTerm = -1;
-        term.becomeLeader(context.self());
-    }
+    /** The voters that have granted a request. */
+    private static final class Votes implements VotePredicate {
+        final BitSet seats = new BitSet();
 
-    @Override
-    public boolean has(int seat) {
-        return votes.get(seat);
+        @Override
+        public boolean has(int seat) {
+            return seats.get(seat);
+        }
     }
 
     /**
@@ -331,8 +312,7 @@ final class LeaderElection implements VotePredicate {
         }
         resetTimeout(nowNanos);
         term.becomePreCandidate();
-        requestVotes();
-        count(nowNanos);
+        request(preVotes, nowNanos);
     }
 
     private void resetTimeout(long nowNanos) {
@@ -348,26 +328,28 @@ final class LeaderElection implements VotePredicate {
      * If the last view admits a joiner and is committed, the joiner may have voted with the dead half. A majority of either configuration has a member in
      * common with all quorums of both.
      */
-    private boolean isElected() {
+    private boolean isQuorum(Votes granted) {
         return log.isAdmitting()
-                ? context.quorum().of(log.nextConfig(), this)
-                        || context.quorum().of(log.config(), this, false)
-                : context.quorum().of(log.config(), this);
+                ? context.quorum().of(log.nextConfig(), granted)
+                        || context.quorum().of(log.config(), granted, false)
+                : context.quorum().of(log.config(), granted);
     }
 
-    private void count(long nowNanos) {
-        boolean isElected = isElected();
-        if (term.role() == TermState.Role.PRE_CANDIDATE && isElected) {
+    /** A vote is sent when it is on disk. It counts however late that is, even if the candidate has begun another pre-vote. */
+    private void count(Votes granted, long nowNanos) {
+        if (granted == votes && candidateTerm == term.number() && isQuorum(votes)) {
+            candidateTerm = -1;
+            term.becomeLeader(context.self());
+        } else if (granted == preVotes && term.role() == TermState.Role.PRE_CANDIDATE && isQuorum(preVotes)) {
             campaign(nowNanos);
-        } else if (term.role() == TermState.Role.CANDIDATE && isElected) {
-            becomeLeader();
         }
     }
 
-    private void requestVotes() {
+    private void request(Votes granted, long nowNanos) {
         requested.clear();
-        votes.clear();
-        votes.set(context.seat());
+        granted.seats.clear();
+        granted.seats.set(context.seat());
+        count(granted, nowNanos);
     }
 
     private boolean requestVote(Voter voter) {
