@@ -28,7 +28,7 @@ groups:
         expr: increase(consort_group_divergences_total[1h]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} diverged from group {{ $labels.group }}; its entries are in a divergence file in data/"
+          summary: "{{ $labels.instance }} diverged from group {{ $labels.group }}; its state is in a rescue file in data/"
       - alert: ConsortForgedFrames
         expr: increase(consort_forged_frames_total[15m]) > 0
         labels: {severity: critical}

@@ -277,8 +277,8 @@ public interface Group extends Messenger {
     /**
      * Forces the group to continue with a stack when its protocol can no longer order messages, because too many members have crashed or
      * can't be reached. The reachable member with the most complete log ends the epoch, and continues in a new epoch on a new
-     * {@linkplain View#line line}. The new line wins if it ever meets the old one. All other members write the entries that only they had
-     * to their divergence files and rejoin, even those that return later. <b>Entries that only unreachable members had are lost, even if
+     * {@linkplain View#line line}. The new line wins if it ever meets the old one. All other members save their state
+     * in rescue files and rejoin, even those that return later. <b>Entries that only unreachable members had are lost, even if
      * they were acknowledged.</b> An operator must therefore make this decision, and it is logged.
      *
      * <p>For a durable group, the new line is a new group ID, and no log joins or yields to it. The other reachable nodes leave. They and the

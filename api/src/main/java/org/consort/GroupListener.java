@@ -48,11 +48,11 @@ public interface GroupListener {
     default void onSuspicion(MemberId member, boolean suspected, String why) {}
 
     /**
-     * This node was on the losing side of a partition. The entries that only that side had ordered were written to a file, and are no longer part of
-     * the log.
+     * This node has given up state that the group may lack, for example because it was on the losing side of a partition. The state is on disk, in a rescue
+     * file. That is a {@linkplain Group#backup backup} of all models; it has no messages that only listeners received.
      *
-     * @param file the divergence file
-     * @param entries how many entries it holds
+     * @param file the rescue file
+     * @param index the last entry that it includes
      */
-    default void onDivergence(java.nio.file.Path file, long entries) {}
+    default void onDivergence(java.nio.file.Path file, long index) {}
 }

@@ -51,7 +51,7 @@ public final class ConsortNode implements Node {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConsortNode.class);
     private static final long CLOSE_NANOS = 5_000_000_000L;
-    private static final long BACKUP_MINUTES = 5;
+    private static final long RESCUE_MINUTES = 5;
 
     private final NodeSettings settings;
     private final ModuleRegistry modules;
@@ -59,8 +59,8 @@ public final class ConsortNode implements Node {
     private final NodeMemory memory;
     private final Map<String, HostedGroup> groups = new TreeMap<>();
 
-    /** Of the groups that have failed. They are written on daemon threads, and may be the only copies. */
-    private volatile CompletableFuture<Void> failureBackups = CompletableFuture.completedFuture(null);
+    /** Of the groups that this node has left. They are written on daemon threads, and may be the only copies. */
+    private volatile CompletableFuture<Void> rescueFiles = CompletableFuture.completedFuture(null);
 
     private boolean closed;
     private volatile Optional<Thread> shutdownHook = Optional.empty();
@@ -264,7 +264,7 @@ public final class ConsortNode implements Node {
 
     private void left(HostedGroup group) {
         synchronized (groups) {
-            failureBackups = CompletableFuture.allOf(failureBackups, group.failureBackup());
+            rescueFiles = CompletableFuture.allOf(rescueFiles, group.rescue().written());
             groups.remove(group.name(), group);
         }
     }
@@ -424,9 +424,9 @@ public final class ConsortNode implements Node {
 
     private void close(CompletableFuture<Void> left, long limitNanos) {
         environment.await(left, limitNanos);
-        environment.await(failureBackups, TimeUnit.MINUTES.toNanos(BACKUP_MINUTES));
-        if (!failureBackups.isDone()) {
-            LOG.error("CONSORT-H423 node={} closes before the state of a failed member is saved", name());
+        environment.await(rescueFiles, TimeUnit.MINUTES.toNanos(RESCUE_MINUTES));
+        if (!rescueFiles.isDone()) {
+            LOG.error("CONSORT-H423 node={} closes before a rescue file is written", name());
         }
         modules.close();
         if (environment instanceof JvmEnvironment own) {

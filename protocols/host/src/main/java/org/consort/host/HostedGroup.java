@@ -33,6 +33,7 @@ import org.consort.VersionLevel;
 import org.consort.View;
 import org.consort.VoterId;
 import org.consort.host.backup.LiveBackup;
+import org.consort.host.backup.StateRescue;
 import org.consort.host.context.GroupContext;
 import org.consort.host.context.GroupStatus;
 import org.consort.host.context.MemberContext.End;
@@ -73,6 +74,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     private final GroupContext host;
     private final GroupStatus status;
     private final RetainedState retained;
+    private final StateRescue rescue;
     private final GroupModels models;
     private final RejoinBackoff ejections;
     private final BundleUpdates updates;
@@ -92,8 +94,6 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     private final StackRequests stackRequests =
             new StackRequests(this::stateDetail, task -> callbacks().execute(task), this::future);
 
-    private volatile CompletableFuture<Void> failureBackup = CompletableFuture.completedFuture(null);
-
     private volatile HangDetector hangs;
     private volatile boolean leaving;
     private volatile List<String> seeds;
@@ -106,7 +106,8 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     HostedGroup(GroupContext host, Consumer<HostedGroup> whenLeft) {
         this.host = host;
         this.status = host.status();
-        this.retained = new RetainedState(host);
+        this.rescue = new StateRescue(host);
+        this.retained = new RetainedState(host, rescue::saveRetained);
         this.whenLeft = whenLeft;
         this.hangs = new HangDetector(name(), host.settings().timing().suspicionNanos());
         this.ejections = host.settings().rejoinBackoff();
@@ -214,7 +215,6 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     @Override
     public void ended(End end, String why, List<String> learned, long nowNanos) {
         status.ended(nowNanos);
-        local().ifPresent(member -> failureBackup = member.failureBackup());
         local = null;
         if (hangs.hang().isPresent()) {
             status.state(State.JOINING, why);
@@ -306,9 +306,9 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         return Blocking.join(onlyHere.completeOnTimeout(true, 1, TimeUnit.SECONDS));
     }
 
-    /** See {@link LocalMember#failureBackup}. */
-    CompletableFuture<Void> failureBackup() {
-        return failureBackup;
+    @Override
+    public StateRescue rescue() {
+        return rescue;
     }
 
     /** How long leaving may take at most. */

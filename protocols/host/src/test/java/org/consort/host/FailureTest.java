@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.MemberId;
@@ -161,40 +160,11 @@ class FailureTest {
     }
 
     @Test
-    void last_survivors_go_on_apart_and_the_lesser_side_gives_way_with_its_entries_on_file() throws Exception {
-        Path file = yieldedAfter(0);
-
-        assertTrue(file.getFileName().toString().endsWith(".log"), file.toString());
-        assertTrue(Files.readString(file, ISO_8859_1).contains("only here"));
-    }
-
-    @Test
-    void a_side_that_orders_more_than_a_file_may_hold_gives_way_with_its_state_on_file() throws Exception {
-        Path file = yieldedAfter(200);
-
-        assertTrue(file.getFileName().toString().endsWith(".snapshot"), file.toString());
-        assertTrue(Files.readString(file, ISO_8859_1).contains("only here"));
-        try (Stream<Path> files = Files.list(file.toAbsolutePath().getParent())) {
-            assertEquals(
-                    1,
-                    files.filter(f -> f.getFileName().toString().startsWith("divergence-"))
-                            .count());
-        }
-    }
-
-    /** The file of a member that was cut off, continued alone, ordered so many messages of 100 kB besides an entry, and then yielded. */
-    private static Path yieldedAfter(int messages) {
+    void last_survivors_go_on_apart_and_the_lesser_side_gives_way_with_its_state_on_file() throws Exception {
         TestCluster cluster = new TestCluster("a", "b", "c");
         cluster.settings = cluster.settings.with("policy", "last-survivor");
         cluster.startAll("a", "b", "c");
-        List<Path> files = new ArrayList<>();
-        cluster.group("c").listen(new GroupListener() {
-            @Override
-            public void onDivergence(Path file, long entries) {
-                assertTrue(entries > messages, "entries: " + entries);
-                files.add(file);
-            }
-        });
+        List<Path> files = cluster.divergenceFiles("c");
         cluster.network.cutBoth("at-c", "at-a");
         cluster.network.cutBoth("at-c", "at-b");
         cluster.awaitTogether("a", "b");
@@ -202,11 +172,6 @@ class FailureTest {
         CompletableFuture<Outcome<ByteBuffer>> one = cluster.history("c").add("only here");
         CompletableFuture<Outcome<ByteBuffer>> two = cluster.history("a").add("there");
         cluster.network.await("outcomes", () -> one.isDone() && two.isDone());
-        for (int i = 0; i < messages; i++) {
-            CompletableFuture<Outcome<Receipt>> outcome =
-                    Outcome.of(cluster.group("c").submit(ByteBuffer.allocate(100_000)));
-            cluster.network.await("an outcome", outcome::isDone);
-        }
 
         cluster.network.heal();
         cluster.awaitTogether("a", "b", "c");
@@ -214,7 +179,7 @@ class FailureTest {
 
         assertEquals(List.of("there"), cluster.history("c").entries);
         assertEquals(1, files.size());
-        return files.get(0);
+        assertTrue(Files.readString(files.get(0), ISO_8859_1).contains("only here"));
     }
 
     @Test

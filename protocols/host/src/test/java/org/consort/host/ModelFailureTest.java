@@ -157,7 +157,7 @@ class ModelFailureTest {
         Path data = cluster.network.environment(node).dataDirectory().path();
         return Stream.ofNullable(data.toFile().list())
                 .flatMap(Stream::of)
-                .filter(name -> name.matches("failed-orders-\\p{XDigit}+-\\d+\\.backup"))
+                .filter(name -> name.matches("rescue-orders-\\p{XDigit}+-\\d+\\.backup"))
                 .map(data::resolve)
                 .toList();
     }

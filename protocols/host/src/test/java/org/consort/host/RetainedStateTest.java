@@ -92,7 +92,7 @@ class RetainedStateTest {
         assertEquals(Group.State.LEFT, c.state());
         try (Stream<Path> files =
                 Files.list(cluster.network.environment("c").dataDirectory().path())) {
-            Path saved = files.filter(file -> file.toString().endsWith(".snapshot"))
+            Path saved = files.filter(file -> file.toString().endsWith(".backup"))
                     .findAny()
                     .orElseThrow();
             assertTrue(Files.readString(saved, StandardCharsets.ISO_8859_1).contains("kept"));

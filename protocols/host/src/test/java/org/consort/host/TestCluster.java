@@ -114,7 +114,7 @@ final class TestCluster {
         List<Path> files = new ArrayList<>();
         group(name).listen(new GroupListener() {
             @Override
-            public void onDivergence(Path file, long entries) {
+            public void onDivergence(Path file, long index) {
                 files.add(file);
             }
         });

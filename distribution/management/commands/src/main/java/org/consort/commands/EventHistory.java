@@ -88,8 +88,8 @@ public final class EventHistory implements GroupListener {
     }
 
     @Override
-    public void onDivergence(Path file, long entries) {
-        add("divergence", Map.of("file", file, "entries", entries));
+    public void onDivergence(Path file, long index) {
+        add("divergence", Map.of("file", file, "index", index));
     }
 
     private void add(String type, Map<String, Object> facts) {

@@ -25,7 +25,7 @@ final class GroupHandlers {
     private static final String FORCE_WARNING = """
             --force is for a group whose protocol can no longer order messages, because too many members are gone or the protocol has a bug.
             Every reachable member reports its log. The member with the longest log continues alone, on a new line.
-            All others rejoin it, including those that return later, and save entries that only they had in a divergence file.
+            All others rejoin it, including those that return later, and first save their own state in a rescue file.
             Entries that only unreachable members had are lost, even if they were acknowledged. If those members are still running as a group,
             everything that they order until they reconnect is lost too. Bring them back instead if you can.
             A durable group gets a new ID instead: each other node joins only after you have moved its directory log-GROUP away.
@@ -238,7 +238,7 @@ final class GroupHandlers {
                         ? "nothing: all members were reached"
                         : "entries that only " + String.join(",", forced.missing()) + " had after index "
                                 + forced.lastIndex()
-                                + "; those members keep any that they still have, in their logs or in divergence files");
+                                + "; those members keep any that they still have, in their logs or in rescue files");
         return ApiResponse.of(facts);
     }
 

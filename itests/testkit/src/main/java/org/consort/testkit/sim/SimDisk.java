@@ -65,7 +65,7 @@ final class SimDisk implements Disk {
     private boolean isDamaged;
     private Optional<Map<String, byte[]>> image = Optional.empty();
 
-    /** @param directory has the real files that share this disk: spools and divergence files */
+    /** @param directory has the real files that share this disk: spools and rescue files */
     SimDisk(SeededRandom random, Path directory) {
         this.directory = directory;
         this.random = random;

@@ -313,9 +313,13 @@ public final class GroupStatus {
         }
     }
 
-    public void diverged(Path file, long entries) {
-        LOG.warn("CONSORT-H204 group={} divergence={} entries={}", name, file, entries);
-        callbacks.execute(() -> listeners.each(l -> l.onDivergence(file, entries)));
+    public void diverged(Path file, long index) {
+        LOG.warn(
+                "CONSORT-H204 group={} this node's state up to index {} is saved in {}, because the group may lack some of it",
+                name,
+                index,
+                file);
+        callbacks.execute(() -> listeners.each(l -> l.onDivergence(file, index)));
     }
 
     public void suspected(MemberId member, boolean suspected, String why) {

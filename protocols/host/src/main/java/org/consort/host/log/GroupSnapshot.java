@@ -1,11 +1,8 @@
 package org.consort.host.log;
 
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +13,6 @@ import org.consort.View;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.log.Reassembler.Partial;
-import org.consort.host.runtime.PrivateDirectory;
 import org.consort.host.transfer.StreamFraming;
 import org.consort.host.wire.ViewCodec;
 import org.consort.spi.ByteReader;
@@ -119,23 +115,6 @@ public final class GroupSnapshot {
             }
         } finally {
             discard();
-        }
-    }
-
-    /** Writes the snapshot to a new file, or to none if it can't be written completely. Transfer executor. */
-    public void writeTo(Path file) throws IOException {
-        try {
-            Path folder = file.getParent();
-            if (folder != null) {
-                PrivateDirectory.create(folder);
-            }
-            try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), 1 << 16)) {
-                writeTo(out);
-            }
-        } catch (IOException | RuntimeException | Error e) {
-            discard();
-            Files.deleteIfExists(file);
-            throw e;
         }
     }
 

@@ -3,7 +3,6 @@ package org.consort.host.log;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -106,7 +105,7 @@ public final class LocalSnapshot {
         return Optional.empty();
     }
 
-    /** The models of which {@link #writeTo} has only the state from before their bundles went missing. */
+    /** The models of which {@link #spooled} has only the state from before their bundles went missing. */
     public synchronized List<String> outdatedModels() {
         return List.copyOf(standIns.keySet());
     }
@@ -186,15 +185,10 @@ public final class LocalSnapshot {
         return head;
     }
 
-    /** Writes it to a new file, in the format of {@link GroupSnapshot}. Transfer executor, after {@link #spool}. */
-    public void writeTo(Path file) throws IOException {
+    /** The states of the models, by name. Transfer executor, after {@link #spool}. */
+    public Map<String, Spool> spooled() throws IOException {
         checkSpooled();
-        Map<String, Snapshot> parts = new LinkedHashMap<>();
-        spools.entrySet().stream()
-                .sorted(Map.Entry.comparingByKey())
-                .forEach(each ->
-                        parts.put(each.getKey(), out -> each.getValue().open().transferTo(out)));
-        GroupSnapshot.of(head, parts).writeTo(file);
+        return Map.copyOf(spools);
     }
 
     private void checkSpooled() throws IOException {

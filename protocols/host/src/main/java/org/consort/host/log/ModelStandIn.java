@@ -98,7 +98,7 @@ public final class ModelStandIn implements StateMachine {
     }
 
     /** The state to which {@link #replay} applies. Writing it fails if events were lost. */
-    Optional<Snapshot> saved() {
+    public Optional<Snapshot> saved() {
         return full
                 ? Optional.of(out -> {
                     throw new IOException("too many entries arrived for a model while it was missing");

@@ -28,8 +28,8 @@ import org.consort.StackChangeResult;
 import org.consort.VersionLevel;
 import org.consort.View;
 import org.consort.VoterId;
-import org.consort.host.backup.FailureBackup;
 import org.consort.host.backup.LiveBackup;
+import org.consort.host.backup.StateRescue;
 import org.consort.host.context.GroupContext;
 import org.consort.host.context.GroupStatus.ProtocolFailure;
 import org.consort.host.context.HostSettings;
@@ -52,7 +52,6 @@ import org.consort.host.membership.Membership;
 import org.consort.host.membership.PeerLinks;
 import org.consort.host.membership.ProtocolDriver;
 import org.consort.host.membership.VoterChanges;
-import org.consort.host.merge.DivergenceRecorder;
 import org.consort.host.merge.PartitionMerge;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.metrics.PauseMeter;
@@ -82,7 +81,6 @@ import org.consort.host.stack.StackChange;
 import org.consort.host.state.GroupState;
 import org.consort.host.state.MissingMembers;
 import org.consort.host.state.RetainedState;
-import org.consort.host.storage.DivergenceLog;
 import org.consort.host.storage.EpochLog;
 import org.consort.host.storage.LogStorage;
 import org.consort.host.submission.SubmissionPacer;
@@ -136,6 +134,9 @@ public final class LocalMember {
         /** The state that an earlier incarnation may have retained. */
         RetainedState retained();
 
+        /** Saves state that this node gives up. */
+        StateRescue rescue();
+
         /** The receivers of direct messages, by subject. */
         Map<String, Consumer<DirectMessage>> receivers();
 
@@ -164,7 +165,6 @@ public final class LocalMember {
     private final FailureDetector detector;
     private final LogApplier applier;
     private final LogStorage storage;
-    private final DivergenceLog divergence;
     private final Epochs epochs;
     private final ProtocolDriver driver;
     private final GroupState state;
@@ -189,7 +189,6 @@ public final class LocalMember {
     private final Sponsor sponsor;
     private final PartitionMerge merge;
     private final PartitionProbe probe;
-    private final DivergenceRecorder divergenceRecorder;
     private final VoterChanges voterChanges;
     private final StackChange stackChange;
     private final ForcedStackChange forcedChange;
@@ -208,7 +207,6 @@ public final class LocalMember {
 
     private final Queue<Runnable> closingSteps = new ArrayDeque<>();
     private Optional<ProtocolFailure> protocolFailure = Optional.empty();
-    private CompletableFuture<Void> failureBackup = CompletableFuture.completedFuture(null);
 
     /** @param learned addresses at which earlier incarnations have met the group */
     LocalMember(GroupContext host, Owner owner, NetworkPath path, Collection<String> learned) {
@@ -236,10 +234,6 @@ public final class LocalMember {
         // The log, and the protocols that order it.
         applier = new LogApplier(context.self(), submissions, host, upcalls);
         storage = new LogStorage(context, this::snapshotStored);
-        divergence = new DivergenceLog(
-                context.name(),
-                host.environment().dataDirectory(),
-                host.executors().records());
         epochs = new Epochs(context.self(), upcalls, context.guard());
         pacer = new SubmissionPacer(3 * timing.heartbeatNanos());
         driver = new ProtocolDriver(context, epochs, peers, detector, submissions, pacer);
@@ -255,7 +249,7 @@ public final class LocalMember {
         pauses = new PauseMeter(context.name(), host.counters().pauses()::add);
         reads = new LinearizableReads(context, state, epochs, submissions);
         votes = new VoteAnswers(context, state, epochs, submissions);
-        backpressure = new Backpressure(context, peers, sender, submissions, divergence, pacer);
+        backpressure = new Backpressure(context, peers, sender, submissions, pacer);
         orderingWatchdog =
                 new OrderingWatchdog(context, state, peers, submissions, backpressure, pauses, this::orderingStopped);
         models = new MemberModels(context, owner.group(), owner.models(), applier, submissions, reads, votes);
@@ -277,7 +271,6 @@ public final class LocalMember {
                 context, state, peerLinks, retention, admission, joiner, replicas, crashReports, remainingCopies);
         merge = new PartitionMerge(context, state, heartbeats::ownSide);
         probe = new PartitionProbe(context, peers, paths, search);
-        divergenceRecorder = new DivergenceRecorder(context, state, peerLinks, divergence);
 
         // Changes of the voters, of the stack and of its bundles.
         voterChanges = new VoterChanges(context, state, peers, sender);
@@ -333,8 +326,7 @@ public final class LocalMember {
     /** The order matters. Users learn of a change from the reporter, when everything that they may use next is ready for it. */
     private void subscribe() {
         membership.subscribe(recovery, retention);
-        membership.subscribe(
-                sponsor, statistics, admission, probe, crashReports, cleanup, driver, reads, divergenceRecorder, votes);
+        membership.subscribe(sponsor, statistics, admission, probe, crashReports, cleanup, driver, reads, merge, votes);
         membership.subscribe(direct, upgrade, reporter, stackChange, heartbeats, protocolUpdate);
     }
 
@@ -553,7 +545,7 @@ public final class LocalMember {
             crashReports.announceGivingUp();
         }
         if (end == End.FAILED && needsBackup()) {
-            closingSteps.add(() -> failureBackup = FailureBackup.take(context, state));
+            closingSteps.add(() -> owner.rescue().saveFailed(state));
         }
         boolean hasLeft = context.phase() == Phase.MEMBER && announceEnd(end, why);
         context.enter(Phase.OVER);
@@ -574,7 +566,6 @@ public final class LocalMember {
                 storage::close,
                 protocolUpdate::close,
                 transportUpdate::close,
-                () -> divergenceRecorder.close(end),
                 () -> crashReports.close(hasLeft),
                 paths::close,
                 // The machines of the next incarnation are created when nothing works on these any more.
@@ -584,11 +575,6 @@ public final class LocalMember {
 
     private boolean needsBackup() {
         return context.isStaying() && !state.isDurable() && state.lineage().entries() > 0;
-    }
-
-    /** Completes when this member, which has ended, is not writing a {@link FailureBackup}. */
-    public CompletableFuture<Void> failureBackup() {
-        return failureBackup;
     }
 
     /** Neither an exception nor a hang in one step keeps the others from running. */
@@ -629,6 +615,10 @@ public final class LocalMember {
                 && !isEjectedByModel
                 && (end == End.RENEWED || end == End.EXCLUDED || end == End.EJECTED || end == End.PROTOCOL_FAILED)) {
             state.retained().retainAsFallback(state, protocolFailure.isPresent());
+        }
+        if (end == End.DIVERGED) {
+            context.counters().add(Count.DIVERGENCES);
+            state.retained().save();
         }
         if (end == End.DIVERGED || end == End.EJECTED) {
             state.retained().requireFullTransfer();
@@ -886,7 +876,6 @@ public final class LocalMember {
             if (block.level() == Delivery.ATOMIC) {
                 retention.delivered(block);
                 sponsor.delivered(block);
-                divergence.block(block, firstIndex);
             }
             stackChange.endEpochIfDecided();
             votes.flush();

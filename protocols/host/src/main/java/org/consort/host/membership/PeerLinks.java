@@ -34,11 +34,6 @@ public final class PeerLinks {
         return find(id).map(PeerSummary::isGone).orElse(true);
     }
 
-    /** See {@link Peers#anyDeparted}. */
-    public boolean anyDeparted() {
-        return peers.anyDeparted();
-    }
-
     /** See {@link Peers#pathTo}. */
     public NetworkPath pathTo(MemberId id) {
         return peers.pathTo(id);

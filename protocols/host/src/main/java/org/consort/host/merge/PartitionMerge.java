@@ -8,10 +8,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.consort.MemberId;
+import org.consort.View;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.context.MembershipListener;
 import org.consort.host.log.Lineage;
+import org.consort.host.log.ModelStandIn;
 import org.consort.host.membership.Heartbeats.Reply;
 import org.consort.host.membership.PeerSummary;
 import org.consort.host.policy.RecoveryPolicy;
@@ -31,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * can't both vanish.
  * Members with logs on disk never yield; see {@link org.consort.host.recovery.Replicas}. Group's thread.
  */
-public final class PartitionMerge {
+public final class PartitionMerge implements MembershipListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionMerge.class);
     /** For how many suspicion timeouts a warning lasts. The seeds are probed twice in that time. */
@@ -62,6 +65,11 @@ public final class PartitionMerge {
         this.state = state;
         this.ownSide = ownSide;
         this.suspicionNanos = context.settings().timing().suspicionNanos();
+    }
+
+    @Override
+    public void joined(View view, Arrival how) {
+        state.retained().drop(view, state.lineage());
     }
 
     /** Decides on the reply to a member's heartbeat. */
@@ -262,7 +270,7 @@ public final class PartitionMerge {
         boolean yields = state.excluded().isPresent()
                 ? !prevails(theirs)
                 : decide(from, theirs).yields();
-        if (!yields || promised(side(theirs), nowNanos)) {
+        if (!yields || promised(side(theirs), nowNanos) || isUpdatingModel()) {
             return;
         }
         // The sender may be in this view: if it was forced, it left the view without the protocol, which could not
@@ -275,6 +283,13 @@ public final class PartitionMerge {
                     "another part of the group, with " + from
                             + ", takes precedence; this member yields to it and rejoins");
         }
+    }
+
+    /** A rescue file would lack that model's last entries. This lasts for at most {@code replace.limit.ms}. */
+    private boolean isUpdatingModel() {
+        return state.machines().all().stream()
+                .anyMatch(model -> model.machine() instanceof ModelStandIn standIn
+                        && standIn.saved().isPresent());
     }
 
     /** Ends this member, because another one on the same side is ahead of it. */

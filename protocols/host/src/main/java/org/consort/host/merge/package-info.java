@@ -1,6 +1,5 @@
 /**
- * Resolves a network partition: one side yields and rejoins. The entries that only this side has ordered are saved in a
- * divergence file.
+ * Resolves a network partition: one side yields and rejoins. It first saves its state in a rescue file.
  *
  * <p>Read {@link org.consort.host.merge.PartitionMerge} first.
  */

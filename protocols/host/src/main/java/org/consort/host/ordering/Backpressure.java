@@ -8,7 +8,6 @@ import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
 import org.consort.host.runtime.Callbacks;
-import org.consort.host.storage.DivergenceLog;
 import org.consort.host.submission.SubmissionPacer;
 import org.consort.host.submission.SubmissionQueue;
 import org.consort.host.transfer.JoinThrottle;
@@ -19,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits memory use when this member's callbacks, or the disk behind its divergence log, lag behind. It asks all members to stop submitting
+ * Limits memory use when this member's callbacks lag behind. It asks all members to stop submitting
  * until this member has caught up. Their submission queues then fill up and answer BUSY, while heartbeats, views and the protocol continue.
  * A callback that makes no progress for too long must not block the others: this member then leaves and says why.
  *
@@ -34,7 +33,6 @@ public final class Backpressure {
     private final Peers peers;
     private final FrameSender sender;
     private final SubmissionQueue submissions;
-    private final DivergenceLog divergence;
     private final SubmissionPacer pacer;
     private final Callbacks callbacks;
     private final long stallNanos;
@@ -51,14 +49,12 @@ public final class Backpressure {
             Peers peers,
             FrameSender sender,
             SubmissionQueue submissions,
-            DivergenceLog divergence,
             SubmissionPacer pacer) {
         this.pacer = pacer;
         this.context = context;
         this.peers = peers;
         this.sender = sender;
         this.submissions = submissions;
-        this.divergence = divergence;
         this.callbacks = context.executors().callbacks();
         this.stallNanos = context.settings().timing().callbackStallNanos();
         this.noticeNanos = context.settings().timing().suspicionNanos();
@@ -138,17 +134,9 @@ public final class Backpressure {
         if (!limitsForSnapshot && context.memory().areSnapshotsFull()) {
             limitWrites(JoinThrottle.UNLIMITED, false, nowNanos);
         }
-        if (lagging ? caughtUp() : callbacks.lag() || divergence.queuedBytes() > limitBytes()) {
+        if (lagging ? callbacks.caughtUp() : callbacks.lag()) {
             setLagging(!lagging, nowNanos);
         }
-    }
-
-    private long limitBytes() {
-        return context.settings().bounds().callbacks().bytes(context.memory());
-    }
-
-    private boolean caughtUp() {
-        return callbacks.caughtUp() && divergence.queuedBytes() <= limitBytes() / 2;
     }
 
     /** Called at every tick. Repeats the notice while this member lags, since one may be lost. */
@@ -177,20 +165,17 @@ public final class Backpressure {
         lastDone = callbacks.done();
         progressNanos = nowNanos;
         LOG.info(
-                "group={} callbacks={} queued={} bytes={} journal={}",
+                "group={} callbacks={} queued={} bytes={}",
                 context.name(),
                 lagging ? "lagging" : "caught-up",
                 callbacks.queued(),
-                callbacks.queuedBytes(),
-                divergence.queuedBytes());
+                callbacks.queuedBytes());
         if (lagging) {
             context.counters().add(Count.SLOW_NOTICES);
             submissions.refuse(
                     Reason.BUSY,
                     "this node lags behind the group: " + callbacks.queuedBytes()
-                            + " bytes are waiting for its callbacks, and "
-                            + divergence.queuedBytes()
-                            + " for its disk; try again when it has caught up");
+                            + " bytes are waiting for its callbacks; try again when it has caught up");
         } else if (context.isStaying()) {
             submissions.open();
         }

@@ -182,11 +182,6 @@ public final class Peers {
         lastFound = null;
     }
 
-    /** Whether a node that left the view may be alive elsewhere. */
-    public boolean anyDeparted() {
-        return all.values().stream().anyMatch(peer -> peer.hasDeparted());
-    }
-
     /** Addresses of the members of the view and of those that departed. */
     public List<String> addresses() {
         return all.values().stream()

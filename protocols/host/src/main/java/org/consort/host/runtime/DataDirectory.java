@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory for a node's files. Durable logs reserve the space that they need to grow, and spools and divergence logs use only the rest. All groups of
+ * The directory for a node's files. Durable logs reserve the space that they need to grow, and spools use only the rest. All groups of
  * the node share one instance. Any thread.
  */
 public final class DataDirectory {

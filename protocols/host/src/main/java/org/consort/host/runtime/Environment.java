@@ -91,7 +91,7 @@ public interface Environment {
     /** Whether the node finds its files again when it restarts. If not, it keeps only those that it needs while it runs, and durable logs. */
     boolean keepsFiles();
 
-    /** Where files of this node go: spools of state transfer, divergence files. Made when needed. */
+    /** Where files of this node go: spools of state transfer, rescue files. Made when needed. */
     DataDirectory dataDirectory();
 
     /** Reports the end of this process to others. */

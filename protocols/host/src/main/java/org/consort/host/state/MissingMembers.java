@@ -66,11 +66,6 @@ public final class MissingMembers {
         names.stream().limit(LIMIT).forEach(earlier::add);
     }
 
-    /** Whether members were missing already when this node joined. */
-    public boolean hasEarlier() {
-        return !earlier.isEmpty();
-    }
-
     public Set<MemberId> ids() {
         return Set.copyOf(addresses.keySet());
     }

@@ -1,7 +1,6 @@
 package org.consort.host.state;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -9,13 +8,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.consort.View;
 import org.consort.host.context.GroupContext;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.log.Lineage;
 import org.consort.host.log.LocalSnapshot;
 import org.consort.host.log.StateMachineLookup;
-import org.consort.host.storage.DivergenceLog;
 import org.consort.host.wire.LogPosition;
 import org.consort.host.wire.StateCopy;
 import org.consort.host.wire.StateCopy.Kind;
@@ -38,6 +37,7 @@ public final class RetainedState {
     private static final Logger LOG = LoggerFactory.getLogger(RetainedState.class);
 
     private final GroupContext host;
+    private final Consumer<LocalSnapshot> rescue;
     private volatile long index;
     private volatile long line;
 
@@ -53,7 +53,6 @@ public final class RetainedState {
     private long digest;
     private long next;
     private volatile Set<String> others = Set.of();
-    private volatile Path file = Path.of("");
     private volatile String report = "";
     private volatile @Nullable LocalSnapshot copy;
     private volatile LogPosition position = LogPosition.NONE;
@@ -65,9 +64,13 @@ public final class RetainedState {
     /** Whether the copy is of a durable group whose protocol may be unable to read the log. */
     private volatile boolean isSpare;
 
-    public RetainedState(GroupContext host) {
+    /** Whether the copy is in a rescue file. */
+    private boolean isRescued;
 
+    /** @param rescue writes a copy to a file */
+    public RetainedState(GroupContext host, Consumer<LocalSnapshot> rescue) {
         this.host = host;
+        this.rescue = rescue;
     }
 
     /** The last entry of the log in this state; 0 if there is none. */
@@ -128,7 +131,7 @@ public final class RetainedState {
     /**
      * Retains the state of a member that is about to end.
      *
-     * @param nextLine of the group that the node joins next, if all goes well. If that is another one than now, the member itself saves what only it has
+     * @param nextLine of the group that the node joins next, if all goes well. If that is another one than now, the copy is {@linkplain #save saved} when the member yields
      */
     public void retain(GroupState of, long nextLine) {
         if (of.findView().isPresent() && !of.isDurable()) {
@@ -176,8 +179,6 @@ public final class RetainedState {
         digest = of.lineage().digestAt(number);
         next = nextLine;
         others = Set.copyOf(of.otherNames());
-        file = DivergenceLog.stateFile(
-                host.environment().dataDirectory(), host.requestedSettings().name(), of.view());
     }
 
     private void take(GroupState of, boolean asSpare) {
@@ -190,6 +191,7 @@ public final class RetainedState {
                 MemoryShare.STATE.of(host.environment().heapBytes()),
                 this::failed);
         copy = taken;
+        isRescued = false;
         position = of.isComplete() ? of.position() : LogPosition.NONE;
         distrusted = of.distrusted();
         taken.take(of.machines());
@@ -364,13 +366,12 @@ public final class RetainedState {
                 && (other == digest || other == Lineage.UNKNOWN && now.line() == line);
     }
 
-    private void save() {
-        long retained = index;
-        Path to = file;
+    /** Writes the copy to a rescue file, once. */
+    public void save() {
         LocalSnapshot from = copy;
-        if (from != null) {
-            from.spool();
-            host.executors().transfer().execute(() -> save(from, to, retained));
+        if (from != null && !isRescued) {
+            isRescued = true;
+            rescue.accept(from);
         }
     }
 
@@ -387,26 +388,6 @@ public final class RetainedState {
                     .execute(() -> host.environment().crashReporter().remove(told));
         }
         close();
-    }
-
-    private void save(LocalSnapshot from, Path to, long entries) {
-        try {
-            from.writeTo(to);
-            host.status().diverged(to, entries);
-            if (!from.outdatedModels().isEmpty()) {
-                LOG.error(
-                        "CONSORT-H205 group={} {} lacks the last entries of the models {}, whose bundles were missing",
-                        host.requestedSettings().name(),
-                        to,
-                        from.outdatedModels());
-            }
-        } catch (IOException e) {
-            LOG.error(
-                    "CONSORT-H205 group={} the state that this node had retained can't be saved in {}",
-                    host.requestedSettings().name(),
-                    to,
-                    e);
-        }
     }
 
     private void close() {

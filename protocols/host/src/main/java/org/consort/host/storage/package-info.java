@@ -1,6 +1,6 @@
 /**
  * Writes a group's log to disk and reads it back: batches of records in segment files, plus snapshots. The last view
- * and the divergence files are stored here, too. Batches are filled on the group's thread, and written on executors
+ * is stored here, too. Batches are filled on the group's thread, and written on executors
  * that may block.
  *
  * <p>Read {@link org.consort.host.storage.LogStorage} first. {@link org.consort.host.storage.RecordBatch} has the

@@ -168,7 +168,7 @@ export function event(of, when = "") {
     case "state":
       return STATES[of.state] + (of.why ? `: ${of.why}` : "");
     case "divergence":
-      return `Entries that only this side had ordered were saved in ${of.file} (${plural(of.entries, "entry", "entries")})`;
+      return `State that the group may lack was saved in ${of.file}`;
     default:
       return of.type;
   }

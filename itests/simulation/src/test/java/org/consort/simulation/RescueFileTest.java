@@ -1,0 +1,112 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.consort.GroupListener;
+import org.consort.View;
+import org.consort.database.Database;
+import org.consort.database.machine.DatabaseFactory;
+import org.consort.host.backup.BackupFile;
+import org.consort.host.backup.OfflineModel;
+import org.consort.host.backup.ReadOnlyDisk;
+import org.consort.host.backup.SavedState;
+import org.consort.ring.RingFactory;
+import org.consort.testkit.sim.Application;
+import org.consort.testkit.sim.ClusterSim;
+import org.consort.testkit.sim.Fault;
+import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.SeededRandom;
+import org.consort.testkit.sim.Seeds;
+import org.consort.testkit.sim.Trace;
+import org.consort.testkit.sim.VirtualClock;
+import org.junit.jupiter.api.Test;
+
+/** Both sides of a partition write. Afterwards, each acknowledged write is served, or is in a rescue file that {@code consort log export} can read. */
+class RescueFileTest {
+    private static final long HEALED_MILLIS = 1_000;
+
+    @FixedSeeds(20)
+    void what_only_the_losing_side_wrote_can_be_exported(Seeds.Chunk seeds) {
+        seeds.forEach(seed -> run(seed, new SeededRandom(seed).between(1, 200)));
+    }
+
+    @Test
+    void a_member_does_not_yield_while_a_model_is_being_updated() {
+        run(1, 900);
+    }
+
+    private static void run(long seed, long updateMillis) {
+        Schedule schedule = Schedule.quiet(seed, 3)
+                .policy(View.Policy.LAST_SURVIVOR)
+                .load(new Schedule.Load(2_000, 100_000, 100, 1))
+                .faults(
+                        Schedule.at(100, new Fault.Split(Set.of("c"), HEALED_MILLIS - 100)),
+                        Schedule.at(HEALED_MILLIS - 100, new Fault.Replace("c", Fault.Part.MODEL, updateMillis)));
+        Writers writers = new Writers(HEALED_MILLIS - 100 + updateMillis);
+        ClusterSim.Plan plan = new ClusterSim.Plan(new RingFactory(), List.of(new DatabaseFactory()), Map.of());
+
+        ClusterSim.runOnce(plan, schedule, Trace.none(), writers).orThrow("RescueFileTest, seed " + seed);
+
+        Set<String> lost = new TreeSet<>(writers.acknowledged);
+        lost.removeAll(writers.databases.get("a").tables().keySet());
+        assertFalse(lost.isEmpty(), "no side has yielded, seed " + seed);
+        lost.removeAll(writers.rescued);
+        assertEquals(Set.of(), lost, "seed " + seed);
+        assertFalse(writers.yieldedDuringUpdate, "the file lacks the last entries of a model, seed " + seed);
+    }
+
+    /** Each write creates a table. */
+    private static final class Writers implements Application, GroupListener {
+        final Map<String, Database> databases = new TreeMap<>();
+        final Set<String> acknowledged = new TreeSet<>();
+        final Set<String> rescued = new TreeSet<>();
+
+        private final long updatedMillis;
+        private boolean isUpdated;
+        boolean yieldedDuringUpdate;
+
+        Writers(long updatedMillis) {
+            this.updatedMillis = updatedMillis;
+        }
+
+        @Override
+        public void founded(VirtualClock clock) {
+            clock.after(updatedMillis * VirtualClock.MILLI, () -> isUpdated = true);
+        }
+
+        @Override
+        public void started(Process process) {
+            databases.put(process.name(), process.group().get(Database.class));
+            process.group().listen(this);
+            write(process, 0);
+        }
+
+        private void write(Process process, int number) {
+            String name = process.name() + number;
+            var unused = process.group().get(Database.class).create(name).thenRun(() -> acknowledged.add(name));
+            if (number < 50) {
+                process.after(40, () -> write(process, number + 1));
+            }
+        }
+
+        @Override
+        public void onDivergence(Path file, long index) {
+            yieldedDuringUpdate |= !isUpdated;
+            try {
+                SavedState saved = BackupFile.read(new ReadOnlyDisk(file.getParent(), bytes -> {}), file.toString());
+                rescued.addAll(OfflineModel.load(saved, Database.class).tables().keySet());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+}

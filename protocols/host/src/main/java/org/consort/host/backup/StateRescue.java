@@ -1,0 +1,156 @@
+package org.consort.host.backup;
+
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.consort.host.context.GroupContext;
+import org.consort.host.log.GroupSnapshot;
+import org.consort.host.log.LocalSnapshot;
+import org.consort.host.log.StateMachineLookup;
+import org.consort.host.runtime.Disk;
+import org.consort.host.runtime.JvmDisk;
+import org.consort.host.runtime.PrivateDirectory;
+import org.consort.host.state.GroupState;
+import org.consort.host.transfer.ChunkSender;
+import org.consort.host.transfer.Spool;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.protocol.Block;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Saves the state of a group in memory before this node gives it up, if no other copy may remain. A rescue file is a {@link BackupFile}, and only an operator
+ * can decide to restore it. The methods capture the state on the group's thread, and write it on the transfer executor.
+ */
+public final class StateRescue {
+    private static final Logger LOG = LoggerFactory.getLogger(StateRescue.class);
+
+    private final GroupContext host;
+    private final String group;
+    private volatile CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
+
+    public StateRescue(GroupContext host) {
+        this.host = host;
+        this.group = host.requestedSettings().name();
+    }
+
+    /** Completes when all files so far are on disk, or their failures are logged. Any thread. */
+    public CompletableFuture<Void> written() {
+        return written;
+    }
+
+    /** Saves a state that this node has retained, and that the group may lack. */
+    public void saveRetained(LocalSnapshot copy) {
+        copy.spool();
+        written = CompletableFuture.runAsync(
+                () -> writeRetained(copy), host.executors().transfer());
+    }
+
+    private void writeRetained(LocalSnapshot copy) {
+        try {
+            Path file = write(copy.head(), copy.spooled());
+            host.status().diverged(file, copy.head().lastIndex());
+            if (!copy.outdatedModels().isEmpty()) {
+                LOG.error(
+                        "CONSORT-H205 group={} {} lacks the last entries of the models {}, whose bundles were missing",
+                        group,
+                        file,
+                        copy.outdatedModels());
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            LOG.error("CONSORT-H205 group={} the state that this node gives up can't be saved", group, e);
+        }
+    }
+
+    /** Saves the state of a failing member. A model's bug strikes all members at the same entry, and the model may have applied a part of it. */
+    public void saveFailed(GroupState state) {
+        GroupSnapshot.Head last = state.head();
+        // The models may have applied a part of the next block, and a restored group must not repeat its indexes.
+        GroupSnapshot.Head head = new GroupSnapshot.Head(
+                last.epoch(),
+                last.lastIndex() + Block.LIMIT_ENTRIES,
+                last.stack(),
+                last.view(),
+                last.vote(),
+                last.duplicates(),
+                last.partials());
+        Map<String, Snapshot> snapshots = new TreeMap<>();
+        Map<String, Throwable> omitted = new TreeMap<>();
+        for (StateMachineLookup.Model model : state.machines().enabled(state.levels())) {
+            try {
+                snapshots.put(model.name(), model.machine().snapshot());
+            } catch (RuntimeException | Error e) {
+                omitted.put(model.name(), e);
+            }
+        }
+        written = CompletableFuture.runAsync(
+                () -> writeFailed(head, snapshots, omitted), host.executors().transfer());
+    }
+
+    /** @param omitted the models whose state can't be saved. They must not cost the others theirs */
+    private void writeFailed(GroupSnapshot.Head head, Map<String, Snapshot> snapshots, Map<String, Throwable> omitted) {
+        LOG.info("group={} is saving the state of the failed member", group);
+        Map<String, Spool> spools = new TreeMap<>();
+        snapshots.forEach((name, snapshot) -> {
+            Spool spool = new Spool(host.environment().dataDirectory().unrestricted());
+            spools.put(name, spool);
+            try (snapshot) {
+                snapshot.writeTo(spool.output());
+            } catch (IOException | RuntimeException | Error e) {
+                ChunkSender.discard(spool);
+                omitted.put(name, e);
+            }
+        });
+        try {
+            // A full disk is not the model's fault, and a file without that model would hide a complete one elsewhere.
+            for (Spool spool : spools.values()) {
+                spool.checkWritten();
+            }
+            spools.keySet().removeAll(omitted.keySet());
+            LOG.warn(
+                    "CONSORT-H422 group={} the state of the failed member is saved in {}{}. If no member is left, see 'All members of a group in memory have failed' in docs/operations/backup.md",
+                    group,
+                    write(head, spools),
+                    omitted.isEmpty() ? "" : ", without the models " + omitted);
+        } catch (IOException | RuntimeException | Error e) {
+            LOG.error("CONSORT-H423 group={} the state of the failed member can't be saved", group, e);
+        } finally {
+            spools.values().forEach(ChunkSender::discard);
+        }
+    }
+
+    /** The file appears only when it is complete, and never replaces another one. */
+    private Path write(GroupSnapshot.Head head, Map<String, Spool> models) throws IOException {
+        Map<String, Snapshot> parts = new TreeMap<>();
+        models.forEach((name, spool) -> parts.put(name, out -> spool.open().transferTo(out)));
+        Path directory = host.environment().dataDirectory().path();
+        String name = "rescue-" + group + "-" + Long.toHexString(head.view().line()) + "-" + head.lastIndex();
+        Path file = directory.resolve(name + ".backup");
+        for (int number = 2; Files.exists(file); number++) {
+            file = directory.resolve(name + "." + number + ".backup");
+        }
+        PrivateDirectory.create(directory);
+        Path partial = Files.createTempFile(directory, "rescue-", ".partial");
+        try (Disk folder = new JvmDisk(directory)) {
+            try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
+                BackupFile.write(
+                        group, GroupSnapshot.of(head, parts)::writeTo, List.of(), Channels.newOutputStream(channel));
+                channel.force(true);
+            }
+            Files.move(partial, file);
+            folder.forceNames();
+            return file;
+        } catch (IOException e) {
+            throw new IOException(file + " can't be written: " + e.getMessage(), e);
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
+}
