@@ -164,6 +164,19 @@ class RestartTest {
                 .run();
     }
 
+    /** The entries that it has missed take longer than the suspicion timeout, and the announcements wait behind them. */
+    @ParameterizedTest
+    @ValueSource(longs = {60_000, 150_000, 400_000})
+    void a_node_catches_up_over_a_slow_link(long bytesPerSecond) {
+        withoutCompaction(1)
+                .kill("c")
+                .pause(8_000)
+                .then(new Fault.Throttle("c", bytesPerSecond, FOREVER), 1)
+                .start("c")
+                .servesWithin("c", 5_000)
+                .run();
+    }
+
     /** The liveness check: the group has to serve while the disks are still slow. */
     @FixedSeeds(100)
     void a_majority_of_working_disks_serves(Seeds.Chunk seeds) {

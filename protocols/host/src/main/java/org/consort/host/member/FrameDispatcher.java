@@ -121,7 +121,7 @@ final class FrameDispatcher {
     private boolean isHeard(MemberId from) {
         Peer peer = peers.find(from);
         return peer != null && (peer.isMember() || peer.wasMember())
-                || replicas.find(from).isPresent()
+                || replicas.hears(from, context.now())
                         && (context.phase() == Phase.MEMBER
                                 || !context.executors().callbacks().lag() && !state.isLogTooLong());
     }

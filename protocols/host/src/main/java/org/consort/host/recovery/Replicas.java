@@ -1,5 +1,6 @@
 package org.consort.host.recovery;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +86,9 @@ public final class Replicas {
     private final long suspicionNanos;
     private final Map<MemberId, Contact> contacts = new LinkedHashMap<>();
 
+    /** The connected nodes that were accepted when they last announced their logs, however long ago. */
+    private final Set<MemberId> heard = new HashSet<>();
+
     /** What this node's log has. It is not updated while the models hold another node's state. */
     private StateCopy own = StateCopy.NONE;
 
@@ -146,6 +150,7 @@ public final class Replicas {
     }
 
     public void tick(long nowNanos) {
+        heard.removeIf(peers::isGone);
         if (!state.isDurable() && contacts.isEmpty()) {
             return;
         }
@@ -227,6 +232,11 @@ public final class Replicas {
         contact.isNeeded |=
                 blockedNanos > 2 * suspicionNanos && state.voters().ids().contains(VoterId.of(contact.last.sender()));
         contact.refusal = refusal(contact.last, contact.isNeeded);
+        if (contact.isAccepted()) {
+            heard.add(contact.last.sender().id());
+        } else {
+            heard.remove(contact.last.sender().id());
+        }
     }
 
     private Refusal refusal(LogAnnouncement other, boolean isNeeded) {
@@ -324,6 +334,18 @@ public final class Replicas {
                 : Optional.ofNullable(contacts.get(node))
                         .filter(contact -> contact.last.copy().line() == line)
                         .map(contact -> contact.last.activity());
+    }
+
+    /**
+     * A frame of a node's protocol has arrived. Returns true if it counts. On a slow link, announcements wait behind large frames, and a frame that was dropped
+     * for that reason would only be sent again.
+     */
+    public boolean hears(MemberId from, long nowNanos) {
+        boolean isHeard = heard.contains(from);
+        if (isHeard) {
+            peers.renewLease(from, nowNanos + 2 * suspicionNanos);
+        }
+        return isHeard;
     }
 
     /** For the hot path. */
