@@ -334,21 +334,43 @@ class RestartTest {
         assertEquals(2, Collections.frequency(states, Group.State.LEFT), states::toString);
     }
 
-    /** The longest log is at the node that is asked, or at another one. */
-    @ParameterizedTest
-    @ValueSource(strings = {"a", "b"})
-    void a_force_answers_when_the_new_log_is_on_disk(String asked) {
-        DurableScenario scenario = new DurableScenario(2, 5);
-        List<Outcome<?>> outcomes = scenario.forced;
-        scenario.withLoadEvery(100)
+    /** Of five voters, a and b are left. */
+    private static DurableScenario withLongestLogAtA() {
+        return new DurableScenario(2, 5)
+                .withLoadEvery(100)
                 .kill("e")
                 .kill("b")
                 .kill("d")
                 .kill("c")
-                .start("b")
-                .then(new Fault.SnapshotsSlow("a", 2_000, FOREVER), 1)
+                .start("b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void a_force_reports_that_the_new_log_cannot_be_written(String asked) {
+        DurableScenario scenario = withLongestLogAtA();
+        scenario.then(new Fault.DiskFull("a", 1_000), 1)
+                .then(new Fault.Force(asked, DURABLE, Force.IF_BLOCKED))
+                .check(
+                        "a",
+                        process -> assertTrue(
+                                scenario.forced.toString().contains("its disk is failing"), scenario.forced::toString))
+                .servesWithin("a", 4_000)
+                .run();
+    }
+
+    /** The longest log is at the node that is asked, or at another one. */
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void a_force_answers_when_the_new_log_is_on_disk(String asked) {
+        DurableScenario scenario = withLongestLogAtA();
+        List<Outcome<?>> outcomes = scenario.forced;
+        scenario.then(new Fault.SnapshotsSlow("a", 2_000, FOREVER), 1)
                 .then(new Fault.Force(asked, DURABLE, Force.IF_BLOCKED), 1_800)
                 .check("a", process -> assertEquals(List.of(), outcomes))
+                .check(
+                        asked,
+                        process -> assertFalse(process.group().stateDetail().contains("move their logs")))
                 .pause(500)
                 .check("a", process -> assertTrue(outcomes.get(0).isDone(), outcomes::toString))
                 .check(
@@ -379,6 +401,23 @@ class RestartTest {
                 .kill(third)
                 .servesWithin(other, 2_000)
                 .has(other, status -> status.has(Kind.STORE_NEARLY_FULL))
+                .run();
+    }
+
+    @Test
+    void a_pause_of_all_nodes_does_not_let_a_small_voter_in() {
+        DurableScenario scenario =
+                new DurableScenario(2, 5).withStateOf(1 << 30).withLoadEvery(200);
+        scenario.check("a", process -> scenario.smallNodes.add("e"))
+                .kill("e")
+                .start("e")
+                .pause(500);
+        List.of("a", "b", "c", "d", "e").forEach(node -> scenario.then(new Fault.Pause(node, 700), 0));
+        scenario.pause(3_000)
+                .has("e", status -> status.state() == Group.State.JOINING)
+                .check("a", process -> scenario.smallNodes.clear())
+                .kill("e")
+                .start("e")
                 .run();
     }
 

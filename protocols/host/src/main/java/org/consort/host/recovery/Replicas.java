@@ -43,6 +43,7 @@ public final class Replicas {
     private static final String RUNBOOK =
             ". Both keep their data. Stop all nodes of the wrong side, and move their logs away; see 'Two nodes refuse each other' in docs/operations/durable-groups.md";
 
+    private static final String UNWRITTEN = ". One of them is not on disk yet, so don't move any log away now";
     private static final String OTHER_ID =
             "the logs of %s and %s have different group IDs, %x and %x: that of %s was founded, restored or forced later";
     private static final String OTHER_HISTORY =
@@ -58,6 +59,9 @@ public final class Replicas {
         LogAnnouncement last;
         long heardNanos;
         Refusal refusal = Refusal.NONE;
+
+        /** For how long the group has been blocked since that node came. A pause of this process counts for little. */
+        long blockedNanos;
 
         /** Whether the group has been blocked without this voter. It then takes part whatever its size. */
         boolean isNeeded;
@@ -96,7 +100,6 @@ public final class Replicas {
     private boolean isFrozen;
     private long nextAnnouncementNanos = Long.MIN_VALUE;
     private long majorityNanos;
-    private long unblockedNanos = Long.MIN_VALUE;
     private boolean lacksMajority;
     private String warning = "";
 
@@ -159,8 +162,12 @@ public final class Replicas {
                         || peers.isGone(each.getKey())
                         || nowNanos - each.getValue().heardNanos > suspicionNanos);
         if (state.isDurable() && nowNanos >= nextAnnouncementNanos) {
-            nextAnnouncementNanos = nowNanos + context.settings().timing().joinRetryNanos() / 2;
-            contacts.values().forEach(this::check);
+            long intervalNanos = context.settings().timing().joinRetryNanos() / 2;
+            nextAnnouncementNanos = nowNanos + intervalNanos;
+            for (Contact contact : contacts.values()) {
+                contact.blockedNanos = state.stalled().isEmpty() ? 0 : contact.blockedNanos + intervalNanos;
+                check(contact);
+            }
             peers.linked().forEach(peer -> announce(peer, nowNanos));
         }
         publish(nowNanos);
@@ -201,8 +208,11 @@ public final class Replicas {
         if (!state.hasProtocol()) {
             return isFrozen ? Activity.BUSY : Activity.PARKED;
         }
+        if (!state.isOnDisk()) {
+            return state.isDiskFailing() ? Activity.FAILING : Activity.WRITING;
+        }
         boolean isChanging = state.isEpochEnding() || state.missingModel().isPresent() || context.isEjected();
-        return state.isOnDisk() && !isChanging ? Activity.READY : Activity.BUSY;
+        return isChanging ? Activity.BUSY : Activity.READY;
     }
 
     /** What this node's log has. */
@@ -228,9 +238,8 @@ public final class Replicas {
     }
 
     private void check(Contact contact) {
-        long blockedNanos = context.now() - Math.max(unblockedNanos, contact.sinceNanos);
-        contact.isNeeded |=
-                blockedNanos > 2 * suspicionNanos && state.voters().ids().contains(VoterId.of(contact.last.sender()));
+        contact.isNeeded |= contact.blockedNanos > 2 * suspicionNanos
+                && state.voters().ids().contains(VoterId.of(contact.last.sender()));
         contact.refusal = refusal(contact.last, contact.isNeeded);
         if (contact.isAccepted()) {
             heard.add(contact.last.sender().id());
@@ -247,12 +256,14 @@ public final class Replicas {
         boolean isAhead = !isFrozen && other.copy().index() <= state.lastIndex();
         if (line != own().line()) {
             String newer = View.startMillis(own.line()) > View.startMillis(line) ? self : name;
-            return conflict(Cause.OTHER_LOG, OTHER_ID.formatted(self, name, own.line(), line, newer));
+            boolean isUnwritten = activity().isUnwritten() || other.activity().isUnwritten();
+            String what = OTHER_ID.formatted(self, name, own.line(), line, newer);
+            return new Refusal(Cause.OTHER_LOG, what + (isUnwritten ? UNWRITTEN : RUNBOOK));
         } else if (isAhead && state.lineage().timelineAt(other.copy().index()) != other.timeline()) {
-            return conflict(Cause.OTHER_LOG, OTHER_HISTORY.formatted(name, self));
+            return new Refusal(Cause.OTHER_LOG, OTHER_HISTORY.formatted(name, self) + RUNBOOK);
         } else if (hasLivingNamesake(other.sender())) {
-            return conflict(
-                    Cause.DUPLICATE, NAMESAKE.formatted(name, other.sender().addresses()));
+            return new Refusal(
+                    Cause.DUPLICATE, NAMESAKE.formatted(name, other.sender().addresses()) + RUNBOOK);
         } else if (other.copy().isMember() || other.activity() == Activity.PARKED) {
             return Refusal.NONE;
         }
@@ -261,10 +272,6 @@ public final class Replicas {
                 .or(() -> isAhead ? admission.apply(other) : Optional.empty())
                 .map(why -> new Refusal(Cause.UNFIT, "the group refuses " + name + ": " + why))
                 .orElse(Refusal.NONE);
-    }
-
-    private static Refusal conflict(Cause cause, String what) {
-        return new Refusal(cause, what + RUNBOOK);
     }
 
     /** A member goes first, and otherwise the process that was heard first. */
@@ -363,9 +370,6 @@ public final class Replicas {
                 .map(Refusal::why)
                 .findFirst()
                 .orElse("");
-        if (state.stalled().isEmpty()) {
-            unblockedNanos = nowNanos;
-        }
         if (state.stalled().isEmpty() || hasMajority()) {
             majorityNanos = nowNanos;
         }

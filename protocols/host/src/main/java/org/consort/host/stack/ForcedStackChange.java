@@ -447,6 +447,12 @@ public final class ForcedStackChange {
         Optional<Activity> activity = recovery.activityOf(now.chosen.orElseThrow(), result.line());
         if (!state.isDurable() || activity.equals(Optional.of(Activity.READY))) {
             finish(now, new Outcome.Done<>(Receipt.NONE, result));
+        } else if (activity.equals(Optional.of(Activity.FAILING))) {
+            finish(
+                    now,
+                    new Outcome.Unknown<>(
+                            now.chosen.get().name()
+                                    + " has the longest log and continues, but its disk is failing. Repair that, and don't move any log away before it accepts writes"));
         } else if (activity.isPresent()) {
             now.untilNanos = context.now() + 2 * timeoutNanos();
         }

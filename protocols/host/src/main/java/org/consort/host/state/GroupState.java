@@ -140,6 +140,10 @@ public final class GroupState implements GroupSnapshot.Source {
         return storage.isDurable() && storage.hasBegun();
     }
 
+    public boolean isDiskFailing() {
+        return !storage.warning().isEmpty();
+    }
+
     /** See {@link LogStorage#isLogTooLong}. */
     public boolean isLogTooLong() {
         return storage.isLogTooLong();

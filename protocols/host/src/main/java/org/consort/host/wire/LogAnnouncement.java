@@ -55,7 +55,15 @@ public record LogAnnouncement(
         PARKED,
         /** It takes part, or will soon, but can't send a snapshot now. */
         BUSY,
-        READY
+        /** It writes the first snapshot of a new log. */
+        WRITING,
+        /** It can't write that snapshot. */
+        FAILING,
+        READY;
+
+        public boolean isUnwritten() {
+            return this == WRITING || this == FAILING;
+        }
     }
 
     public ByteWriter write(ByteWriter out) {
