@@ -19,6 +19,9 @@ public final class SnapshotFile {
     private static final int TRAILER_BYTES = Long.BYTES + Integer.BYTES;
     private static final int BUFFER_BYTES = 1 << 16;
 
+    /** An fsync of the log may wait for all unsynced data on its disk, and would then seem overdue. */
+    static final int SYNC_BYTES = 8 << 20;
+
     /** Writes the content. */
     public interface Content {
         /** Writes the whole content. */
@@ -143,6 +146,7 @@ public final class SnapshotFile {
         private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         private final CRC32C crc = new CRC32C();
         private long total;
+        private long unsyncedBytes;
 
         Out(Disk.Appender appender) {
             this.appender = appender;
@@ -174,8 +178,13 @@ public final class SnapshotFile {
         }
 
         private void drain() throws IOException {
+            unsyncedBytes += buffer.position();
             appender.write(buffer.flip());
             buffer.clear();
+            if (unsyncedBytes >= SYNC_BYTES) {
+                unsyncedBytes = 0;
+                appender.force();
+            }
         }
     }
 

@@ -77,6 +77,16 @@ class EpochLogTest implements EpochLog.Owner {
     }
 
     @Test
+    void a_large_snapshot_is_synced_in_pieces() throws IOException {
+        AtomicLong clockReads = new AtomicLong();
+        Disk counted = new TimedDisk(disk, clockReads::incrementAndGet, new GroupCounters().fsyncs());
+
+        new SnapshotFile(counted, 1, 1).write(out -> out.write(new byte[3 * SnapshotFile.SYNC_BYTES]));
+
+        assertEquals(4, clockReads.get() / 2);
+    }
+
+    @Test
     void a_slow_retry_is_not_repeated_and_confirms_only_its_own_batch() throws IOException {
         Files.createFile(folder);
         sync(1);
