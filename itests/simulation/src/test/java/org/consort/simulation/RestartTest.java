@@ -15,6 +15,7 @@ import org.consort.Group;
 import org.consort.Group.Condition.Kind;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
+import org.consort.StackChangeResult;
 import org.consort.View;
 import org.consort.testkit.sim.Application.Process;
 import org.consort.testkit.sim.Fault;
@@ -373,6 +374,11 @@ class RestartTest {
                         process -> assertFalse(process.group().stateDetail().contains("move their logs")))
                 .pause(500)
                 .check("a", process -> assertTrue(outcomes.get(0).isDone(), outcomes::toString))
+                .check(
+                        "a",
+                        process -> assertEquals(
+                                List.of("c", "d", "e"),
+                                ((StackChangeResult) outcomes.get(0).orThrow()).missing()))
                 .check(
                         "b",
                         process ->

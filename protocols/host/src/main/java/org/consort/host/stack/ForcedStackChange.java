@@ -387,6 +387,7 @@ public final class ForcedStackChange {
         long last = state.lastIndex();
         Set<String> names = new TreeSet<>();
         List.of(before, state.view()).forEach(view -> view.members().forEach(member -> names.add(member.name())));
+        state.voters().ids().forEach(voter -> names.add(voter.name()));
         View view = state.viewAlone(line);
         long epoch = state.epoch() + 1;
         stackChange.forget();

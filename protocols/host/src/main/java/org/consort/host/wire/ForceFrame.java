@@ -10,8 +10,8 @@ import org.consort.spi.MalformedException;
 /** The frames that members exchange when an operator forces another stack on a group whose protocol can't order anything. */
 public sealed interface ForceFrame {
 
-    /** The largest number of member names: those of two views. */
-    int MEMBER_LIMIT = 2 * 255;
+    /** The largest number of member names: those of two views, and the voters. */
+    int MEMBER_LIMIT = 3 * 255;
 
     /** A random number, chosen by the member that asks. */
     long token();
@@ -94,7 +94,7 @@ public sealed interface ForceFrame {
      * @param line the new one; 0 if nothing was done
      * @param epoch the one that began
      * @param index the last entry of the one before
-     * @param members names of the members that the group had, as far as the one that continues knows
+     * @param members names of the members and voters that the group had, as far as the one that continues knows
      * @param why nothing was done; empty if it was
      */
     record Done(long token, long line, long epoch, long index, List<String> members, String why) implements ForceFrame {
