@@ -57,7 +57,7 @@ class MinorityLossTest {
         Seeds.fresh("quorum DURABLE_MINORITY_LOSS", count).forEach(QuorumRuns.DURABLE_MINORITY_LOSS::pass);
     }
 
-    /** A divergence log had filled the disk, so the node returned without its last view. */
+    /** A former kind of file had filled the disk, so the node returned without its last view. */
     @Test
     void a_seed_that_failed_once_in_an_adverse_environment_passes() {
         RingRuns.ADVERSE.pass(1_841_327_042_436_887L);

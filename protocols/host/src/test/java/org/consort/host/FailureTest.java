@@ -164,7 +164,7 @@ class FailureTest {
         TestCluster cluster = new TestCluster("a", "b", "c");
         cluster.settings = cluster.settings.with("policy", "last-survivor");
         cluster.startAll("a", "b", "c");
-        List<Path> files = cluster.divergenceFiles("c");
+        List<Path> files = cluster.rescueFiles("c");
         cluster.network.cutBoth("at-c", "at-a");
         cluster.network.cutBoth("at-c", "at-b");
         cluster.awaitTogether("a", "b");

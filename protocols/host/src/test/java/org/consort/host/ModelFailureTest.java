@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -100,6 +101,58 @@ class ModelFailureTest {
         cluster.nodes.get("a").close();
 
         assertEquals(1, backupsOf("a").size());
+    }
+
+    /** Under last-survivor, c is cut off from a and b, and continues alone. */
+    private void split() {
+        cluster.settings = cluster.settings.with("policy", "last-survivor");
+        cluster.startAll("a", "b", "c");
+        cluster.network.cutBoth("at-c", "at-a");
+        cluster.network.cutBoth("at-c", "at-b");
+        cluster.awaitTogether("a", "b");
+        cluster.awaitTogether("c");
+        cluster.submit("a", "there");
+        cluster.submit("c", "only here");
+    }
+
+    private String rescuedAt(String node) throws IOException {
+        assertEquals(1, backupsOf(node).size());
+        return Files.readString(backupsOf(node).get(0), StandardCharsets.ISO_8859_1);
+    }
+
+    @Test
+    void a_closing_node_waits_for_the_file_of_a_member_that_has_yielded() throws IOException {
+        split();
+        cluster.network.hold("c/consort-orders-transfer");
+        cluster.network.heal();
+        cluster.network.await("c rejoins", () -> cluster.group("c").state() == Group.State.JOINING);
+        cluster.network.after(60_000 * TestNetwork.MILLI, () -> cluster.network.release("c/consort-orders-transfer"));
+
+        cluster.nodes.get("c").close();
+
+        assertTrue(rescuedAt("c").contains("only here"));
+    }
+
+    @Test
+    void a_member_that_yields_saves_the_models_that_can_write_their_state() throws IOException {
+        cluster.extraModels = List.of(AddedModelTest.LATE);
+        split();
+        ((HistoryModel.NodeModel) cluster.group("c").get(Object.class)).now().isUnreadable = true;
+
+        cluster.network.heal();
+        cluster.awaitTogether("a", "b", "c");
+
+        assertTrue(rescuedAt("c").contains("only here"));
+    }
+
+    @Test
+    void a_member_that_a_model_ejects_during_a_partition_saves_its_state() throws IOException {
+        split();
+
+        cluster.history("a").add("eject b");
+        cluster.network.run(1_000);
+
+        assertTrue(rescuedAt("b").contains("there"));
     }
 
     @Test

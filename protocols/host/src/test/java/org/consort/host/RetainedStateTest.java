@@ -69,7 +69,7 @@ class RetainedStateTest {
     @Test
     void retained_state_that_the_forced_group_lacks_goes_to_a_file() throws IOException {
         TestCluster cluster = withStateRetainedAtC();
-        List<Path> files = cluster.divergenceFiles("c");
+        List<Path> files = cluster.rescueFiles("c");
 
         force(cluster, "d", Force.IF_BLOCKED);
         for (int i = 0; i < 20; i++) {
@@ -107,7 +107,7 @@ class RetainedStateTest {
         cluster.network.await("c looks for others", () -> c.stateDetail().contains("--force"));
         force(cluster, "c", Force.IF_BLOCKED);
         cluster.submit("c", "later");
-        List<Path> files = cluster.divergenceFiles("c");
+        List<Path> files = cluster.rescueFiles("c");
         force(cluster, "d", Force.IF_BLOCKED);
         force(cluster, "d", Force.EVEN_IF_ORDERING);
 
@@ -129,7 +129,7 @@ class RetainedStateTest {
         cluster.awaitTogether("b", "d");
         cluster.kill("b");
         cluster.awaitTogether("d");
-        List<Path> files = cluster.divergenceFiles("d");
+        List<Path> files = cluster.rescueFiles("d");
         force(cluster, "c", Force.IF_BLOCKED);
 
         assertSaves(cluster, files, "before d", "after d");

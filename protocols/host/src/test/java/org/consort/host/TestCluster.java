@@ -110,7 +110,7 @@ final class TestCluster {
     }
 
     /** What a node saves from now on of entries that the group lacks. */
-    List<Path> divergenceFiles(String name) {
+    List<Path> rescueFiles(String name) {
         List<Path> files = new ArrayList<>();
         group(name).listen(new GroupListener() {
             @Override

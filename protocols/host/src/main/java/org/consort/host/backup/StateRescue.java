@@ -57,12 +57,12 @@ public final class StateRescue {
         try {
             Path file = write(copy.head(), copy.spooled());
             host.status().diverged(file, copy.head().lastIndex());
-            if (!copy.outdatedModels().isEmpty()) {
+            if (!copy.incompleteModels().isEmpty()) {
                 LOG.error(
-                        "CONSORT-H205 group={} {} lacks the last entries of the models {}, whose bundles were missing",
+                        "CONSORT-H205 group={} {} is incomplete: the models {} could not write their state, or their bundles were missing",
                         group,
                         file,
-                        copy.outdatedModels());
+                        copy.incompleteModels());
             }
         } catch (IOException | RuntimeException | Error e) {
             LOG.error("CONSORT-H205 group={} the state that this node gives up can't be saved", group, e);

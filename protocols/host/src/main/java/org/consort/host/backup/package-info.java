@@ -1,5 +1,5 @@
 /**
- * Takes backups, rescues state that a node gives up, founds a group from one, and reads logs without a running node.
+ * Takes backups, founds a group from one, rescues state that a node gives up, and reads logs without a running node.
  *
  * <p>Read {@link org.consort.host.backup.SavedState} first. See {@code docs/operations/backup.md}.
  */

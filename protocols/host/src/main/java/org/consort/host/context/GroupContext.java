@@ -93,7 +93,7 @@ public record GroupContext(
      * The executors of one group, in addition to its own thread.
      *
      * @param transfer writes and reads whole states, which takes long
-     * @param records writes what the group orders, as it arrives
+     * @param records writes the entries that joiners still need
      */
     public record GroupExecutors(
             Callbacks callbacks,

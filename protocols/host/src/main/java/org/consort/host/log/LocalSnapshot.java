@@ -44,6 +44,7 @@ public final class LocalSnapshot {
     /** The models whose bundles were missing. Their spools lack what these have buffered. Guarded by this object. */
     private final Map<String, ModelStandIn> standIns = new LinkedHashMap<>();
 
+    private List<String> enabledNames = List.of();
     private long memoryBytesEach;
     private volatile boolean isConsumed;
 
@@ -70,6 +71,7 @@ public final class LocalSnapshot {
     /** Takes the models' states as they are now. Group's thread. */
     public synchronized void take(StateMachineLookup models) {
         List<StateMachineLookup.Model> enabled = models.enabled(VersionLevels.of(head));
+        enabledNames = enabled.stream().map(StateMachineLookup.Model::name).toList();
         memoryBytesEach = MEMORY_BYTES / Math.max(1, enabled.size());
         for (StateMachineLookup.Model model : enabled) {
             if (model.machine() instanceof ModelStandIn standIn) {
@@ -105,9 +107,11 @@ public final class LocalSnapshot {
         return Optional.empty();
     }
 
-    /** The models of which {@link #spooled} has only the state from before their bundles went missing. */
-    public synchronized List<String> outdatedModels() {
-        return List.copyOf(standIns.keySet());
+    /** The models that {@link #spooled} lacks, or has only from before their bundles went missing. Transfer executor. */
+    public synchronized List<String> incompleteModels() {
+        return enabledNames.stream()
+                .filter(name -> standIns.containsKey(name) || !spools.containsKey(name))
+                .toList();
     }
 
     public GroupSnapshot.Head head() {
@@ -180,21 +184,16 @@ public final class LocalSnapshot {
 
     /** Restores all models. Transfer executor, after {@link #spool}. */
     public GroupSnapshot.Head restore(StateMachineLookup models) throws IOException {
-        checkSpooled();
+        if (spools.size() != names.size()) {
+            throw new IOException("it is gone");
+        }
         restoreSpooled(models);
         return head;
     }
 
-    /** The states of the models, by name. Transfer executor, after {@link #spool}. */
-    public Map<String, Spool> spooled() throws IOException {
-        checkSpooled();
+    /** The states of the models that could be written, by name. Transfer executor, after {@link #spool}. */
+    public Map<String, Spool> spooled() {
         return Map.copyOf(spools);
-    }
-
-    private void checkSpooled() throws IOException {
-        if (spools.size() != names.size()) {
-            throw new IOException("it is gone");
-        }
     }
 
     /** Releases everything, after the earlier tasks of the transfer executor. */

@@ -537,6 +537,7 @@ public final class LocalMember {
         boolean restoring = joiner.isRestoring();
         List<String> addresses = new ArrayList<>(peers.addresses());
         addresses.addAll(end == End.MOVED ? search.addresses() : List.of());
+        boolean needsRescue = needsRescue(end);
         retainState(end);
         // On another thread, it can't be sure: the group's thread may enter a view at this moment.
         if (context.phase() == Phase.JOINING
@@ -544,7 +545,7 @@ public final class LocalMember {
                 && context.executor().isCurrent()) {
             crashReports.announceGivingUp();
         }
-        if (end == End.FAILED && needsBackup()) {
+        if (needsRescue) {
             closingSteps.add(() -> owner.rescue().saveFailed(state));
         }
         boolean hasLeft = context.phase() == Phase.MEMBER && announceEnd(end, why);
@@ -573,8 +574,18 @@ public final class LocalMember {
         runClosingSteps();
     }
 
-    private boolean needsBackup() {
-        return context.isStaying() && !state.isDurable() && state.lineage().entries() > 0;
+    /** A member that a model ejects retains nothing. If members are missing, its side may yet lose, and have no other copy. */
+    private boolean needsRescue(End end) {
+        boolean isEjectedApart = end == End.EJECTED
+                && isEjectedByModel()
+                && !state.missing().names().isEmpty();
+        return (end == End.FAILED && context.isStaying() || isEjectedApart)
+                && !state.isDurable()
+                && state.lineage().entries() > 0;
+    }
+
+    private boolean isEjectedByModel() {
+        return context.isEjected() && context.distrusted().get();
     }
 
     /** Neither an exception nor a hang in one step keeps the others from running. */
@@ -602,7 +613,7 @@ public final class LocalMember {
         }
         // The host also ejects members, for example if a model is missing. That may happen to all at once, and their
         // state is sound.
-        boolean isEjectedByModel = context.isEjected() && context.distrusted().get();
+        boolean isEjectedByModel = isEjectedByModel();
         if (end == End.DIVERGED || end == End.EJECTED) {
             context.distrusted().set(true);
         }

@@ -270,11 +270,11 @@ public final class ForcedStackChange {
 
     /** Continues without the members that do not answer. */
     public void tick(long nowNanos) {
-        Task now = task;
-        if (now != null && now.result.isPresent()) {
-            awaitSnapshot(now, now.result.get());
+        if (task != null && task.result.isPresent()) {
+            awaitSnapshot(task, task.result.get());
         }
-        if (task == null || now == null || nowNanos < now.untilNanos) {
+        Task now = task;
+        if (now == null || nowNanos < now.untilNanos) {
             return;
         }
         if (now.chosen.isEmpty() && now.isAutomatic) {
