@@ -30,10 +30,10 @@ class DurableSeedsTest {
 
     /**
      * A batch that was in two segments; a view with a member that had only an old log; an incarnation used twice; a
-     * flipped header; a member that admits nobody; what a leader's disk never got.
+     * flipped header; a member that admits nobody; what a leader's disk never got; a tail probe that never found room.
      */
     @ParameterizedTest
-    @ValueSource(longs = {55, 84, 339, 342, 357, 412, 1012, 1423, 61000416, 61005819})
+    @ValueSource(longs = {55, 84, 339, 342, 357, 412, 1012, 1423, 10299, 61000416, 61005819})
     void seeds_that_failed_once_pass(long seed) {
         QuorumRuns.DURABLE.pass(seed);
     }

@@ -74,6 +74,9 @@ public final class ChunkSender {
     private boolean closed;
     private boolean broken;
 
+    /** Whether the link had no room for the last probe. The other periodic frames may fill it at every tick. */
+    private boolean isProbeDue;
+
     /**
      * Creates a stream whose snapshot is still to be written. The snapshot overflows to the same place as the tail.
      *
@@ -214,6 +217,9 @@ public final class ChunkSender {
 
     /** Sends what the windows allow. */
     public void pump() {
+        if (isProbeDue) {
+            sendTailProbe();
+        }
         while (!closed && !broken && sent < end() && sent < confirmed + congestion.bytes()) {
             long most = Math.min(congestion.chunkBytes(), processed + limits.windowBytes() - sent);
             ByteBuffer bytes = most > 0 ? next((int) Math.min(most, partEnd() - sent)) : null;
@@ -267,9 +273,9 @@ public final class ChunkSender {
      */
     public void sendTailProbe() {
         boolean isEmpty = isWritten() && end() == 0;
-        if (!closed && (sent > confirmed || isEmpty)) {
-            wire.chunk(new Chunk(sent, end(), snapshotBytes, followed, ByteBuffer.allocate(0)));
-        }
+        isProbeDue = !closed
+                && (sent > confirmed || isEmpty)
+                && !wire.chunk(new Chunk(sent, end(), snapshotBytes, followed, ByteBuffer.allocate(0)));
     }
 
     private LogTail.@Nullable Stored stored(long offset) {
