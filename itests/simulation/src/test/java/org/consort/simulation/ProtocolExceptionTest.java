@@ -64,14 +64,23 @@ class ProtocolExceptionTest {
     @ValueSource(strings = {"start", "checkpoint", "stored", "frame", "burstEnd|stop|close", "leader"})
     void another_protocol_continues_with_all_entries(String methods) {
         for (long seed : seeds()) {
-            long calls = methods.equals("start") ? 0 : new SeededRandom(seed).between(0, 12) >> seed % 3;
-            new Run(seed, ALL_NODES, methods, calls)
-                    .run(
-                            "quorum",
-                            force("a", 5_000, Force.IF_BLOCKED),
-                            force("b", 7_000, Force.IF_BLOCKED),
-                            force("c", 9_000, Force.IF_BLOCKED));
+            failAndForce(seed, methods);
         }
+    }
+
+    @Test
+    void a_log_is_readable_although_its_protocol_fails_to_stop() {
+        failAndForce(1841984137703424L, "burstEnd|stop|close");
+    }
+
+    private static void failAndForce(long seed, String methods) {
+        long calls = methods.equals("start") ? 0 : new SeededRandom(seed).between(0, 12) >> seed % 3;
+        new Run(seed, ALL_NODES, methods, calls)
+                .run(
+                        "quorum",
+                        force("a", 5_000, Force.IF_BLOCKED),
+                        force("b", 7_000, Force.IF_BLOCKED),
+                        force("c", 9_000, Force.IF_BLOCKED));
     }
 
     @Test

@@ -894,7 +894,7 @@ public final class LocalMember {
 
         @Override
         public void protocolThrew(ProtocolFactory factory, Throwable cause) {
-            if (!(cause instanceof OutOfMemoryError)) {
+            if (!(cause instanceof OutOfMemoryError) && !recovery.isParked()) {
                 onProtocolFailure(factory, cause.toString());
             }
         }

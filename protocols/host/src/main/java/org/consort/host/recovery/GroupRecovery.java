@@ -294,11 +294,11 @@ public final class GroupRecovery implements MembershipListener {
     }
 
     private void parkFailedProtocol() {
-        stopProtocol();
         parked = "this node keeps the group's log, and waits for a running member. "
                 + (isLogUnread ? "Don't restart it, because the protocol can't read the log. " : "")
                 + "If there is no member, install a corrected bundle, or continue with another durable protocol, for example: consort shell \"stack set "
                 + context.name() + " quorum storage=durable --force\"";
+        stopProtocol();
     }
 
     // ---- 4. enter the view
@@ -576,6 +576,11 @@ public final class GroupRecovery implements MembershipListener {
     public boolean hasProtocolFailed() {
         return hasLog()
                 && context.status().failureOf(state.stack().factory().type()).isPresent();
+    }
+
+    /** Whether a failed protocol has done all that this node needs of it. If it then fails to stop, its log is still readable. */
+    public boolean isParked() {
+        return hasProtocolFailed() && !parked.isEmpty();
     }
 
     /** Whether this node's log may have entries after its state that a failed protocol can't read. */
