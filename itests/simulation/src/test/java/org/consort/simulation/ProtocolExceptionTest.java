@@ -73,8 +73,19 @@ class ProtocolExceptionTest {
         failAndForce(1841984137703424L, "burstEnd|stop|close");
     }
 
+    /** The first force is given at a member that has not seen the change to the durable stack, beside a node that has its log. */
+    @Test
+    void a_force_at_a_member_in_memory_asks_the_nodes_that_have_a_later_log() {
+        new Run(3, ALL_NODES, "burstEnd|stop|close", callsBeforeFailure(3))
+                .run("quorum", force("a", 5_000, Force.IF_BLOCKED));
+    }
+
+    private static long callsBeforeFailure(long seed) {
+        return new SeededRandom(seed).between(0, 12) >> seed % 3;
+    }
+
     private static void failAndForce(long seed, String methods) {
-        long calls = methods.equals("start") ? 0 : new SeededRandom(seed).between(0, 12) >> seed % 3;
+        long calls = methods.equals("start") ? 0 : callsBeforeFailure(seed);
         new Run(seed, ALL_NODES, methods, calls)
                 .run(
                         "quorum",

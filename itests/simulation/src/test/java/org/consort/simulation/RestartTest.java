@@ -335,6 +335,19 @@ class RestartTest {
         assertEquals(2, Collections.frequency(states, Group.State.LEFT), states::toString);
     }
 
+    @Test
+    void a_second_force_is_refused_beside_the_group_that_the_first_has_started() {
+        DurableScenario scenario = new DurableScenario(1, 3)
+                .kill("a")
+                .kill("b")
+                .then(new Fault.Force("c", DURABLE, Force.IF_BLOCKED))
+                .start("a")
+                .then(new Fault.Force("a", DURABLE, Force.IF_BLOCKED))
+                .serves("c");
+        scenario.run();
+        assertTrue(scenario.forced.toString().contains("another ID is running at c"), scenario.forced::toString);
+    }
+
     /** Of five voters, a and b are left. */
     private static DurableScenario withLongestLogAtA() {
         return new DurableScenario(2, 5)

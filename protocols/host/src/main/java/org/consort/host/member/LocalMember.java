@@ -284,6 +284,7 @@ public final class LocalMember {
                 sender,
                 stackChange,
                 recovery,
+                replicas,
                 joiner,
                 orderingWatchdog,
                 remainingCopies);

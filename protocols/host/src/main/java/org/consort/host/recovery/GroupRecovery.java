@@ -565,11 +565,6 @@ public final class GroupRecovery implements MembershipListener {
         new LogReader(context, storage).refuseAbandoned();
     }
 
-    /** What a node, which may be this one, does with a log of this group ID. Empty if it has none, or is out of reach. */
-    public Optional<Activity> activityOf(MemberId node, long line) {
-        return replicas.activityOf(node, line);
-    }
-
     // ---- how far the restart has come
 
     /** Whether this node has a log of a protocol that has failed. That protocol only reads it. */

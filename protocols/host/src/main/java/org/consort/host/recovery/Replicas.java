@@ -93,6 +93,9 @@ public final class Replicas {
     /** The connected nodes that were accepted when they last announced their logs, however long ago. */
     private final Set<MemberId> heard = new HashSet<>();
 
+    /** The connected nodes whose logs begin with a change to a durable stack that this member has not seen yet. */
+    private final Set<MemberId> inLaterEpoch = new HashSet<>();
+
     /** What this node's log has. It is not updated while the models hold another node's state. */
     private StateCopy own = StateCopy.NONE;
 
@@ -127,6 +130,9 @@ public final class Replicas {
             throw new MalformedException("an announcement of " + sender.id() + " sent by " + from);
         }
         if (!state.isDurable()) {
+            if (announcement.copy().epoch() > state.epoch()) {
+                inLaterEpoch.add(from);
+            }
             return;
         }
         String address = state.addressOf(sender);
@@ -154,6 +160,7 @@ public final class Replicas {
 
     public void tick(long nowNanos) {
         heard.removeIf(peers::isGone);
+        inLaterEpoch.removeIf(peers::isGone);
         if (!state.isDurable() && contacts.isEmpty()) {
             return;
         }
@@ -334,8 +341,23 @@ public final class Replicas {
         return Optional.ofNullable(contacts.get(id)).filter(Contact::isAccepted).map(contact -> contact.last.sender());
     }
 
-    /** See {@link GroupRecovery#activityOf}. */
-    Optional<Activity> activityOf(MemberId node, long line) {
+    /** Whether a node that is not a member may have entries that this one lacks. */
+    public boolean mayBeAhead(MemberId node) {
+        return state.isDurable() || inLaterEpoch.contains(node);
+    }
+
+    /** A node in reach that orders entries under another group ID. */
+    public Optional<String> otherRunningGroup() {
+        return contacts.values().stream()
+                .map(contact -> contact.last)
+                .filter(other ->
+                        other.copy().line() != own().line() && other.copy().kind() == StateCopy.Kind.ACTIVE)
+                .map(other -> other.sender().name())
+                .findFirst();
+    }
+
+    /** What a node, which may be this one, does with a log of this group ID. Empty if it has none, or is out of reach. */
+    public Optional<Activity> activityOf(MemberId node, long line) {
         return node.equals(context.self())
                 ? Optional.of(activity())
                 : Optional.ofNullable(contacts.get(node))

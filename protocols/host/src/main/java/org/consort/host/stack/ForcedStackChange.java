@@ -31,6 +31,7 @@ import org.consort.host.policy.RecoveryPolicy.Decision;
 import org.consort.host.policy.Unheard;
 import org.consort.host.recovery.GroupRecovery;
 import org.consort.host.recovery.RemainingCopies;
+import org.consort.host.recovery.Replicas;
 import org.consort.host.security.GroupSecurity;
 import org.consort.host.state.GroupState;
 import org.consort.host.wire.ForceFrame;
@@ -99,6 +100,7 @@ public final class ForcedStackChange {
     private final FrameSender sender;
     private final StackChange stackChange;
     private final GroupRecovery recovery;
+    private final Replicas replicas;
     private final Joiner joiner;
     private final OrderingWatchdog orderingWatchdog;
     private final RemainingCopies remainingCopies;
@@ -118,6 +120,7 @@ public final class ForcedStackChange {
             FrameSender sender,
             StackChange stackChange,
             GroupRecovery recovery,
+            Replicas replicas,
             Joiner joiner,
             OrderingWatchdog orderingWatchdog,
             RemainingCopies remainingCopies) {
@@ -128,6 +131,7 @@ public final class ForcedStackChange {
         this.sender = sender;
         this.stackChange = stackChange;
         this.recovery = recovery;
+        this.replicas = replicas;
         this.joiner = joiner;
         this.orderingWatchdog = orderingWatchdog;
         this.remainingCopies = remainingCopies;
@@ -160,6 +164,15 @@ public final class ForcedStackChange {
                             + "': force the protocol first, then change those without force"));
             return;
         }
+        Optional<String> running = replicas.otherRunningGroup().filter(name -> how == Force.IF_BLOCKED);
+        if (running.isPresent()) {
+            settle(
+                    outcome,
+                    refused(
+                            "a group with this name and another ID is running at " + running.get()
+                                    + ". To join it, stop this node and move its log away. If that group is the wrong one, stop it first"));
+            return;
+        }
         LOG.warn(
                 "CONSORT-H301 group={} member={} FORCE asked-for stack=\"{}\" how={}",
                 context.name(),
@@ -187,7 +200,7 @@ public final class ForcedStackChange {
         ByteWriter ask = new ForceFrame.Ask(begun.token, state.view().line(), begun.submissionsWait, begun.stack)
                 .write(new ByteWriter());
         for (Peer peer : peers.all()) {
-            boolean asks = peer.isMember() || state.isDurable();
+            boolean asks = peer.isMember() || replicas.mayBeAhead(peer.id);
             if (asks && peer.isOutboundUp() && !peer.hasCrashed()) {
                 begun.asked.add(peer.id);
                 sender.send(peer.id, FrameKind.FORCE, ask, context.now());
@@ -207,11 +220,14 @@ public final class ForcedStackChange {
         return !recovery.isSeeking() && state.stalled().isEmpty() && orderingWatchdog.hasStopped(context.now());
     }
 
-    private StateCopy describe() {
+    private Kind kind() {
         Kind ofMember = state.stalled().isEmpty() && !hasStopped() ? Kind.ACTIVE : Kind.BLOCKED;
-        UndeliveredTail tail = recovery.salvage();
+        return recovery.isSeeking() ? Kind.LOG : ofMember;
+    }
+
+    private StateCopy describe(UndeliveredTail tail) {
         return new StateCopy(
-                recovery.isSeeking() ? Kind.LOG : ofMember,
+                kind(),
                 state.isDurable(),
                 state.view().line(),
                 state.epoch(),
@@ -302,13 +318,14 @@ public final class ForcedStackChange {
         if (refusal.isEmpty()) {
             offeredToken = Optional.of(token);
         }
+        UndeliveredTail tail = recovery.salvage();
         long lastIndex = state.lastIndex()
-                + recovery.salvage().entries().stream()
+                + tail.entries().stream()
                         .mapToLong(UndeliveredTail.Entry::indexes)
                         .sum();
         long timeline = state.lineage().timelineAt(Long.MAX_VALUE);
         return new Offer(
-                token, describe(), lastIndex, timeline, hasStopped(), recovery.isLogUnread(), refusal.orElse(""));
+                token, describe(tail), lastIndex, timeline, hasStopped(), recovery.isLogUnread(), refusal.orElse(""));
     }
 
     private long timeoutNanos() {
@@ -376,7 +393,7 @@ public final class ForcedStackChange {
             clash = Optional.of("the group was forced too often: found a new group");
         }
 
-        if (clash.isPresent() || describe().kind() == Kind.ACTIVE && !go.evenIfOrdering()) {
+        if (clash.isPresent() || kind() == Kind.ACTIVE && !go.evenIfOrdering()) {
             String why = clash.orElse(
                     "the protocol has resumed ordering at " + context.self().name());
             return new Done(go.token(), 0, 0, 0, List.of(), why);
@@ -445,7 +462,7 @@ public final class ForcedStackChange {
 
     /** Until the new log is on disk, a crash would undo the change. The operator must not move the other logs away before that. */
     private void awaitSnapshot(Task now, StackChangeResult result) {
-        Optional<Activity> activity = recovery.activityOf(now.chosen.orElseThrow(), result.line());
+        Optional<Activity> activity = replicas.activityOf(now.chosen.orElseThrow(), result.line());
         if (!state.isDurable() || activity.equals(Optional.of(Activity.READY))) {
             finish(now, new Outcome.Done<>(Receipt.NONE, result));
         } else if (activity.equals(Optional.of(Activity.FAILING))) {
