@@ -1457,7 +1457,7 @@ components:
   schemas:
     Group:
       type: object
-      required: [name, state, why, healthy, failureTolerance, self, incarnation, epoch, stack]
+      required: [name, state, why, healthy, failureTolerance, conditions, rescueFiles, self, incarnation, epoch, stack]
       additionalProperties: false
       properties:
         name: { type: string }
@@ -1465,6 +1465,8 @@ components:
         why: { type: string, description: "The reason for the state, for people; may be empty" }
         healthy: { type: boolean, description: "Whether this node is active, and has nothing to report" }
         failureTolerance: { type: integer, description: "How many more machines may fail at once before the group blocks" }
+        conditions: { type: array, items: { type: string }, description: "The kinds of this node's conditions, such as VOTER_MISSING, the most urgent one first" }
+        rescueFiles: { type: array, items: { type: string }, description: "Names of files in this node's data directory with state that the group may lack" }
         self: { type: string, description: "The name of this node" }
         incarnation: { $ref: "#/components/schemas/Hex" }
         epoch: { type: integer, description: "Increases with each stack change" }

@@ -24,19 +24,38 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The disk of {{ $labels.instance }} is failing; the node takes no part in decisions of group {{ $labels.group }}"
-      - alert: ConsortDiverged
-        expr: increase(consort_group_divergences_total[1h]) > 0
+      - alert: ConsortStateRescued
+        expr: consort_group_rescue_files > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} diverged from group {{ $labels.group }}; its state is in a rescue file in data/"
+          summary: "{{ $labels.instance }} has a rescue file with state that group {{ $labels.group }} may lack"
       - alert: ConsortForgedFrames
         expr: increase(consort_forged_frames_total[15m]) > 0
         labels: {severity: critical}
         annotations:
           summary: "Forged or altered frames were received by {{ $labels.instance }}"
+      - alert: ConsortVoterMissing
+        expr: consort_group_condition{condition="voter_missing"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} misses a voter of group {{ $labels.group }}"
+      - alert: ConsortNoFailureTolerance
+        # A group that has never had a node to spare is silent.
+        expr: consort_group_failure_tolerance == 0 and consort_group_primary == 1 and max_over_time(consort_group_failure_tolerance[7d]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "One more failure can block group {{ $labels.group }}"
+      - alert: ConsortStoreNearlyFull
+        expr: consort_group_condition{condition="store_nearly_full"} == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The state of group {{ $labels.group }} takes at least 90 % of its memory budget"
       - alert: ConsortGroupCondition
         # The excluded conditions have their own alerts.
-        expr: consort_group_condition{condition!~"unavailable|disk_failing"} == 1
+        expr: consort_group_condition{condition!~"unavailable|disk_failing|voter_missing|store_nearly_full"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:

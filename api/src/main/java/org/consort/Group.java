@@ -2,6 +2,7 @@ package org.consort;
 
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -54,7 +55,7 @@ public interface Group extends Messenger {
             UNAVAILABLE,
             /** This node's protocol hangs, or has thrown an exception and the node has not rejoined yet. */
             PROTOCOL_FAILED,
-            /** This node can't write its log. */
+            /** This node can't write its log, or a rescue file. */
             DISK_FAILING,
             /** A model distrusts this node's state, but no other member has one. */
             STATE_DISTRUSTED,
@@ -62,8 +63,12 @@ public interface Group extends Messenger {
             OTHER_GROUP,
             /** This node can't send its state to joiners. */
             TRANSFER_FAILING,
-            /** Slow callbacks hold the group back. */
+            /** A model refuses requests at this node, because its bundle is being replaced. */
+            MODEL_MISSING,
+            /** A callback blocks at this node, or submissions wait for the callbacks of some member. The message names it. */
             SLOW_CALLBACKS,
+            /** Writes are slowed down until a joiner has caught up, or a snapshot is written. */
+            WRITES_THROTTLED,
             /** This node is configured with another policy than the group has. */
             POLICY_DIFFERS,
             /** A voter is not in the view. */
@@ -82,6 +87,8 @@ public interface Group extends Messenger {
      * @param versions sorted by module; empty until this node has joined
      * @param conditions the most urgent one first; empty if all is well
      * @param hasLastCopy whether the group's state is in memory, and no other node in reach has it
+     * @param rescueFiles backups in this node's data directory with state that the node has given up, and that the group may lack. Sorted by name. A
+     *     file is listed until an operator removes it, also after a restart
      * @param suspicionTimeout this node's {@code suspicion.timeout.ms}
      * @param threadSilence how long ago the group's thread last did its periodic work
      */
@@ -93,6 +100,7 @@ public interface Group extends Messenger {
             List<VersionLevel> versions,
             List<Condition> conditions,
             boolean hasLastCopy,
+            List<Path> rescueFiles,
             Duration suspicionTimeout,
             Duration threadSilence) {
 
@@ -101,6 +109,22 @@ public interface Group extends Messenger {
             voters = List.copyOf(voters);
             versions = List.copyOf(versions);
             conditions = List.copyOf(conditions);
+            rescueFiles = List.copyOf(rescueFiles);
+        }
+
+        /** Returns a copy without a leader, in another state and with other conditions. */
+        public Status withState(State other, List<Condition> why) {
+            return new Status(
+                    other,
+                    view,
+                    Optional.empty(),
+                    voters,
+                    versions,
+                    why,
+                    hasLastCopy,
+                    rescueFiles,
+                    suspicionTimeout,
+                    threadSilence);
         }
 
         /** Whether there is a condition of this kind. */

@@ -17,6 +17,7 @@ import org.consort.Force;
 import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
+import org.consort.StackChangeResult;
 import org.consort.View;
 import org.consort.host.storage.LogFiles;
 import org.consort.quorum.QuorumFactory;
@@ -76,8 +77,9 @@ class ProtocolExceptionTest {
     /** The first force is given at a member that has not seen the change to the durable stack, beside a node that has its log. */
     @Test
     void a_force_at_a_member_in_memory_asks_the_nodes_that_have_a_later_log() {
-        new Run(3, ALL_NODES, "burstEnd|stop|close", callsBeforeFailure(3))
-                .run("quorum", force("a", 5_000, Force.IF_BLOCKED));
+        Run run = new Run(3, ALL_NODES, "burstEnd|stop|close", callsBeforeFailure(3));
+        run.run("quorum", force("a", 5_000, Force.IF_BLOCKED));
+        assertFalse(((StackChangeResult) run.forced.get(0).orThrow()).missing().contains("b"));
     }
 
     private static long callsBeforeFailure(long seed) {
@@ -166,6 +168,7 @@ class ProtocolExceptionTest {
         private final String nodes;
         private final String methods;
         private final Map<String, Process> processes = new HashMap<>();
+        private final List<Outcome<?>> forced = new ArrayList<>();
         private String everywhere = "";
         private long callsLeft;
         private long correctedMillis = 1_000_000;
@@ -192,6 +195,11 @@ class ProtocolExceptionTest {
                     11_000,
                     () -> wasBlockedAfterForce = a.group().status().has(Group.Condition.Kind.PROTOCOL_FAILED)
                             && a.group().status().hasLastCopy());
+        }
+
+        @Override
+        public void forced(Outcome<?> outcome) {
+            forced.add(outcome);
         }
 
         @Override

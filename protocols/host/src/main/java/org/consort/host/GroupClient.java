@@ -7,7 +7,6 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -96,16 +95,9 @@ public final class GroupClient {
         Group.Status now = hosted.status();
         return !holds.hasEnded()
                 ? now
-                : new Group.Status(
+                : now.withState(
                         Group.State.LEFT,
-                        now.view(),
-                        Optional.empty(),
-                        now.voters(),
-                        now.versions(),
-                        List.of(new Group.Condition(Group.Condition.Kind.UNAVAILABLE, refusal.detail())),
-                        now.hasLastCopy(),
-                        now.suspicionTimeout(),
-                        now.threadSilence());
+                        List.of(new Group.Condition(Group.Condition.Kind.UNAVAILABLE, refusal.detail())));
     }
 
     /** The last call tells the listener of the end, which wakes the threads that wait for an event. */

@@ -83,18 +83,11 @@ final class HangDetector {
 
     /** Corrects the status that the group's thread reported last. */
     Group.Status correct(Group.Status reported) {
-        return hang.map(why -> new Group.Status(
+        return hang.map(why -> reported.withState(
                         correct(reported.state()),
-                        reported.view(),
-                        Optional.empty(),
-                        reported.voters(),
-                        reported.versions(),
                         List.of(
                                 new Condition(Condition.Kind.UNAVAILABLE, why),
-                                new Condition(Condition.Kind.PROTOCOL_FAILED, why)),
-                        reported.hasLastCopy(),
-                        reported.suspicionTimeout(),
-                        reported.threadSilence()))
+                                new Condition(Condition.Kind.PROTOCOL_FAILED, why))))
                 .orElse(reported);
     }
 }

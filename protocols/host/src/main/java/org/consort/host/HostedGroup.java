@@ -131,6 +131,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     /** Starts the first member. */
     void begin() {
+        rescue.list();
         host.modules()
                 .protocol(host.requestedSettings().protocol())
                 .ifPresent(factory -> JvmWarmup.start(factory, host.environment()));

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
+import org.consort.Group.Condition.Kind;
 import org.consort.GroupListener;
 import org.consort.MemberId;
 import org.consort.Outcome;
@@ -304,13 +305,37 @@ class FailureTest {
         assertTrue(outcomes.stream().anyMatch(o -> o.isDone() && o.join() instanceof Outcome.NotExecuted));
         assertTrue(Long.parseLong(cluster.group("b").statistics().get("callbacks.bytes")) < 1 << 20);
         assertEquals(2, cluster.group("a").view().size());
+        cluster.network.run(1000);
+        assertEquals(List.of(Kind.SLOW_CALLBACKS), kinds(cluster.group("a")));
+        assertTrue(cluster.group("a").stateDetail().contains("callbacks at b"));
+        assertEquals(List.of(Kind.SLOW_CALLBACKS), kinds(cluster.group("b")));
 
         cluster.network.release("b/consort-orders-callbacks");
         cluster.network.run(1000);
+        assertTrue(cluster.group("a").status().isHealthy());
+        assertTrue(cluster.group("b").status().isHealthy());
         CompletableFuture<Outcome<Receipt>> after =
                 Outcome.of(cluster.group("a").submit(ByteBuffer.allocate(10)));
         cluster.network.await("an outcome", after::isDone);
         assertInstanceOf(Outcome.Done.class, after.join());
+    }
+
+    /** Nothing piles up, but no future of that node completes. */
+    @Test
+    void a_blocked_callback_is_a_condition_of_an_idle_node() {
+        TestCluster cluster = new TestCluster("a", "b");
+        cluster.startAll("a", "b");
+        cluster.network.hold("b/consort-orders-callbacks");
+        var unused = cluster.group("b").submit(ByteBuffer.allocate(1));
+        cluster.network.run(1000);
+        assertEquals(List.of(), kinds(cluster.group("b")));
+        cluster.network.run(2000);
+        assertEquals(List.of(Kind.SLOW_CALLBACKS), kinds(cluster.group("b")));
+        assertEquals(List.of(), kinds(cluster.group("a")));
+    }
+
+    private static List<Kind> kinds(Group group) {
+        return group.status().conditions().stream().map(Group.Condition::kind).toList();
     }
 
     @Test

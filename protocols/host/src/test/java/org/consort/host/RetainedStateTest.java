@@ -16,6 +16,7 @@ import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.StackChangeResult;
 import org.consort.host.wire.CrashReport;
+import org.consort.internal.FileTrees;
 import org.junit.jupiter.api.Test;
 
 /** A node that was left out keeps the group's state until it has received it again, and nothing that only one side had is lost. */
@@ -76,6 +77,38 @@ class RetainedStateTest {
             cluster.submit("d", "new " + i);
         }
         assertSaves(cluster, files, "kept");
+    }
+
+    @Test
+    void the_status_names_a_rescue_file_until_it_is_removed() throws IOException {
+        TestCluster cluster = withStateRetainedAtC();
+        List<Path> files = cluster.rescueFiles("c");
+        force(cluster, "d", Force.IF_BLOCKED);
+        assertSaves(cluster, files, "kept");
+        assertEquals(files, cluster.group("c").status().rescueFiles());
+
+        cluster.kill("c");
+        Group restarted = cluster.start("c");
+        assertEquals(files, restarted.status().rescueFiles());
+        Files.delete(files.get(0));
+        cluster.network.await("no file", () -> restarted.status().rescueFiles().isEmpty());
+    }
+
+    @Test
+    void a_node_holds_on_to_its_state_until_the_rescue_file_is_written() throws IOException {
+        TestCluster cluster = withStateRetainedAtC();
+        List<Path> files = cluster.rescueFiles("c");
+        Path directory = cluster.network.environment("c").dataDirectory().path();
+        FileTrees.delete(directory);
+        Files.createFile(directory);
+        force(cluster, "d", Force.IF_BLOCKED);
+        cluster.network.heal();
+        cluster.network.await("a condition", () -> cluster.group("c").status().has(Group.Condition.Kind.DISK_FAILING));
+
+        Files.delete(directory);
+        cluster.network.await("the file", () -> !files.isEmpty());
+        assertSaves(cluster, files, "kept");
+        assertFalse(cluster.group("c").status().has(Group.Condition.Kind.DISK_FAILING));
     }
 
     @Test

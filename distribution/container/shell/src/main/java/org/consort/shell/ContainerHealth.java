@@ -2,6 +2,7 @@ package org.consort.shell;
 
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -142,10 +143,23 @@ final class ContainerHealth {
                     .toList());
         }
         table.print(out);
-        seen.stream().filter(group -> !group.stateDetail().isEmpty()).forEach(group -> {
-            out.println(group.name() + " is " + group.state() + ":");
-            List.of(group.stateDetail().split("; ")).forEach(part -> out.println("  " + part));
-        });
+        for (Group group : seen) {
+            Group.Status status = group.status();
+            if (!status.conditions().isEmpty()) {
+                out.println(group.name() + " is " + status.state() + ":");
+            }
+            List<String> printed = new ArrayList<>();
+            for (Group.Condition condition : status.conditions()) {
+                // The reason to be blocked may quote another condition.
+                if (printed.stream().noneMatch(earlier -> earlier.contains(condition.message()))) {
+                    printed.add(condition.message());
+                    List.of(condition.message().split("; ")).forEach(part -> out.println("  " + part));
+                }
+            }
+            status.rescueFiles()
+                    .forEach(file -> out.println(group.name() + ": " + file
+                            + " has state that the group may lack. Read it with 'consort log', then delete it"));
+        }
     }
 
     private void check() {
@@ -206,6 +220,8 @@ final class ContainerHealth {
                 status.conditions().stream()
                         .map(condition -> condition.kind().name())
                         .toList());
+        facts.put(
+                "rescueFiles", status.rescueFiles().stream().map(Path::toString).toList());
         Map<String, Integer> levels = new LinkedHashMap<>();
         status.versions().forEach(each -> levels.put(each.module(), each.level()));
         facts.put("versionLevels", levels);

@@ -40,6 +40,7 @@ class ContainerHealthTest {
                         List.of(),
                         List.of(),
                         false,
+                        List.of(),
                         Duration.ZERO,
                         Duration.ZERO);
             case "get" -> features;

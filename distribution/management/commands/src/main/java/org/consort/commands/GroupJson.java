@@ -29,6 +29,14 @@ public final class GroupJson {
         Group.Status status = group.status();
         facts.put("healthy", status.isHealthy());
         facts.put("failureTolerance", status.failureTolerance());
+        facts.put(
+                "conditions",
+                status.conditions().stream().map(Group.Condition::kind).toList());
+        facts.put(
+                "rescueFiles",
+                status.rescueFiles().stream()
+                        .map(file -> String.valueOf(file.getFileName()))
+                        .toList());
         facts.put("self", group.self().name());
         facts.put("incarnation", Long.toHexString(group.self().incarnation()));
         facts.put("epoch", group.epoch());

@@ -35,6 +35,22 @@ public final class MetricCatalogue {
                     "consort_group_failure_tolerance",
                     "failure.tolerance",
                     "Number of further machines that may fail before the group blocks. 0 unless this node is active."),
+            gauge(
+                    "consort_group_voters_missing",
+                    "voters.missing",
+                    "Number of voters of a durable group that are not in this node's view."),
+            gauge(
+                    "consort_group_rescue_files",
+                    "rescue.files",
+                    "Number of rescue files of the group in this node's data directory."),
+            gauge(
+                    "consort_group_state_bytes",
+                    "budget.state.used.bytes",
+                    "Memory used by the replicated state of the models."),
+            gauge(
+                    "consort_group_state_budget_bytes",
+                    "budget.state.bytes",
+                    "Memory that the replicated state may use. The node with the smallest heap limits it."),
             gauge("consort_group_epoch", "epoch", "Current epoch of the log. It increases with each stack change."),
             gauge(
                     "consort_group_primary",

@@ -97,6 +97,7 @@ public final class StubGroup implements Group {
                 List.of(),
                 List.of(),
                 false,
+                List.of(),
                 Duration.ofSeconds(2),
                 Duration.ZERO);
     }

@@ -8,8 +8,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.consort.host.context.GroupContext;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.log.LocalSnapshot;
@@ -31,9 +35,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class StateRescue {
     private static final Logger LOG = LoggerFactory.getLogger(StateRescue.class);
+    private static final long RETRY_NANOS = 2_000_000_000L;
 
     private final GroupContext host;
     private final String group;
+    private final AtomicBoolean isListDue = new AtomicBoolean();
     private volatile CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
 
     public StateRescue(GroupContext host) {
@@ -46,16 +52,41 @@ public final class StateRescue {
         return written;
     }
 
-    /** Saves a state that this node has retained, and that the group may lack. */
-    public void saveRetained(LocalSnapshot copy) {
-        copy.spool();
-        written = CompletableFuture.runAsync(
-                () -> writeRetained(copy), host.executors().transfer());
+    /** Puts the group's rescue files into the status, and repeats that for as long as there are any. Blocks. */
+    public void list() {
+        Pattern names = Pattern.compile("rescue-" + Pattern.quote(group) + "-\\p{XDigit}+-\\d+(\\.\\d+)?\\.backup");
+        Path directory = host.environment().dataDirectory().path();
+        List<Path> files = Stream.ofNullable(directory.toFile().list())
+                .flatMap(Stream::of)
+                .filter(names.asMatchPredicate())
+                .sorted()
+                .map(directory::resolve)
+                .toList();
+        host.status().rescueFiles(files);
+        if (!files.isEmpty() && !isListDue.getAndSet(true)) {
+            later(() -> {
+                isListDue.set(false);
+                list();
+            });
+        }
     }
 
-    private void writeRetained(LocalSnapshot copy) {
+    private void later(Runnable task) {
+        host.environment().after(RETRY_NANOS, () -> host.executors().transfer().offer(task));
+    }
+
+    /** Saves a state that this node has retained, and that the group may lack. If that fails, holds on to the state and tries again. */
+    public void saveRetained(LocalSnapshot copy) {
+        copy.spool();
+        copy.retain();
+        written = CompletableFuture.runAsync(
+                () -> writeRetained(copy, true), host.executors().transfer());
+    }
+
+    private void writeRetained(LocalSnapshot copy, boolean isFirstTry) {
         try {
             Path file = write(copy.head(), copy.spooled());
+            host.status().rescueFails(Optional.empty());
             host.status().diverged(file, copy.head().lastIndex());
             if (!copy.incompleteModels().isEmpty()) {
                 LOG.error(
@@ -65,8 +96,16 @@ public final class StateRescue {
                         copy.incompleteModels());
             }
         } catch (IOException | RuntimeException | Error e) {
-            LOG.error("CONSORT-H205 group={} the state that this node gives up can't be saved", group, e);
+            if (isFirstTry) {
+                LOG.error("CONSORT-H205 group={} the state that this node gives up can't be saved", group, e);
+            }
+            host.status()
+                    .rescueFails(Optional.of("this node holds state that the group may lack, and can't save it: "
+                            + e.getMessage() + ". Free some space, and don't stop the node"));
+            later(() -> writeRetained(copy, false));
+            return;
         }
+        copy.close();
     }
 
     /** Saves the state of a failing member. A model's bug strikes all members at the same entry, and the model may have applied a part of it. */
@@ -146,6 +185,7 @@ public final class StateRescue {
             }
             Files.move(partial, file);
             folder.forceNames();
+            list();
             return file;
         } catch (IOException e) {
             throw new IOException(file + " can't be written: " + e.getMessage(), e);

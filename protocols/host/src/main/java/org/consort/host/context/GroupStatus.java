@@ -2,6 +2,7 @@ package org.consort.host.context;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -41,15 +42,20 @@ public final class GroupStatus {
 
     private static final long WARNING_PAUSE_NANOS = 60_000_000_000L;
 
-    /** Both values change together. */
-    private record Status(State state, List<Condition> conditions) {
-
-        Status(State state, String why) {
-            this(state, why.isEmpty() ? List.of() : List.of(new Condition(Condition.Kind.UNAVAILABLE, why)));
+    /**
+     * These values change together.
+     *
+     * @param unavailable why the state is not {@link State#ACTIVE}
+     * @param raised by the parts of the member
+     */
+    private record Status(State state, List<Condition> unavailable, List<Condition> raised) {
+        List<Condition> conditions() {
+            return Stream.concat(unavailable.stream(), raised.stream()).toList();
         }
 
         String why() {
-            return conditions.isEmpty() ? "" : conditions.get(0).message();
+            List<Condition> first = unavailable.isEmpty() ? raised : unavailable;
+            return first.isEmpty() ? "" : first.get(0).message();
         }
     }
 
@@ -67,7 +73,10 @@ public final class GroupStatus {
     private final Map<String, ProtocolFailure> failures = new ConcurrentHashMap<>();
     private final BlockedClock blocked;
     private final CompletableFuture<View> joined;
-    private volatile Status status = new Status(State.JOINING, "the node has just started looking for the group");
+    private volatile Status status = new Status(
+            State.JOINING,
+            List.of(new Condition(Condition.Kind.UNAVAILABLE, "the node has just started looking for the group")),
+            List.of());
     private volatile MemberId self;
     private volatile @Nullable MemberExecutor member;
     private volatile @Nullable View view;
@@ -79,6 +88,8 @@ public final class GroupStatus {
     private volatile Optional<ProtocolStack> previousProtocol = Optional.empty();
     private volatile Optional<ProtocolFailure> protocolFailure = Optional.empty();
     private volatile String transport;
+    private volatile List<Path> rescueFiles = List.of();
+    private volatile Optional<Condition> rescueFailure = Optional.empty();
     private volatile Map<String, String> protocolStatistics = Map.of();
     private volatile OptionalLong warningDueNanos = OptionalLong.empty();
 
@@ -103,7 +114,8 @@ public final class GroupStatus {
     }
 
     public String stateDetail() {
-        return status.why();
+        String why = status.why();
+        return why.isEmpty() ? rescueFailure.map(Condition::message).orElse("") : why;
     }
 
     /** The last view that was installed; empty before the first one. */
@@ -129,14 +141,13 @@ public final class GroupStatus {
                 leader.filter(known -> now.state() == State.ACTIVE),
                 voters,
                 versions,
-                now.conditions(),
+                Stream.concat(now.conditions().stream(), rescueFailure.stream())
+                        .sorted(Comparator.comparing(Condition::kind))
+                        .toList(),
                 hasLastCopy,
+                rescueFiles,
                 suspicionTimeout,
                 threadSilence);
-    }
-
-    public boolean has(Condition.Kind kind) {
-        return status.conditions().stream().anyMatch(condition -> condition.kind() == kind);
     }
 
     public void leader(Optional<MemberId> now) {
@@ -179,6 +190,7 @@ public final class GroupStatus {
     public void ended(long nowNanos) {
         blocked.setBlocked(false, "", nowNanos);
         member = null;
+        status = new Status(status.state(), status.unavailable(), List.of());
     }
 
     /** The member is in its first view. */
@@ -192,13 +204,14 @@ public final class GroupStatus {
         failures.remove(on.protocol());
         view = first;
         protocolFailure = Optional.empty();
-        status = new Status(State.ACTIVE, "");
+        status = new Status(State.ACTIVE, List.of(), status.raised());
+        String why = status.why();
         warningDueNanos = OptionalLong.empty();
         statistics(ofProtocol);
         FlightRecorder.view(name, first);
         callbacks.execute(() -> {
             listeners.view(first);
-            listeners.state(State.ACTIVE, "");
+            listeners.state(State.ACTIVE, why);
             joined.complete(first);
         });
     }
@@ -264,22 +277,20 @@ public final class GroupStatus {
         callbacks.execute(() -> listeners.view(next));
     }
 
-    /** This node is not active, for this reason. Conditions without a message are left out. */
-    public void state(State state, String why, Condition... more) {
+    /** This node is in this state, for this reason. The reason is empty if the state is {@link State#ACTIVE}. */
+    public void state(State state, String why) {
         String failure = protocolFailure.map(ProtocolFailure::message).orElse("");
-        Stream<Condition> first = Stream.of(
-                new Condition(Condition.Kind.UNAVAILABLE, failure.isEmpty() ? why : failure + "; " + why),
-                new Condition(Condition.Kind.PROTOCOL_FAILED, failure));
-        state(
-                state,
-                Stream.concat(first, Stream.of(more))
-                        .filter(condition -> !condition.message().isEmpty())
-                        .toList());
+        List<Condition> unavailable = Stream.of(
+                        new Condition(Condition.Kind.UNAVAILABLE, failure.isEmpty() ? why : failure + "; " + why),
+                        new Condition(Condition.Kind.PROTOCOL_FAILED, failure))
+                .filter(condition -> !condition.message().isEmpty())
+                .toList();
+        state(new Status(state, unavailable, status.raised()));
     }
 
-    /** @param conditions the most urgent one first */
-    public void state(State state, List<Condition> conditions) {
-        state(new Status(state, conditions));
+    /** See {@link Conditions}. */
+    void raised(List<Condition> conditions) {
+        state(new Status(status.state(), status.unavailable(), conditions));
     }
 
     private void state(Status next) {
@@ -313,6 +324,16 @@ public final class GroupStatus {
         }
     }
 
+    /** The group's rescue files that are in the data directory now. Any thread. */
+    public void rescueFiles(List<Path> present) {
+        rescueFiles = present;
+    }
+
+    /** Why a rescue file can't be written; empty if none is waiting. Any thread. */
+    public void rescueFails(Optional<String> why) {
+        rescueFailure = why.map(text -> new Condition(Condition.Kind.DISK_FAILING, text));
+    }
+
     public void diverged(Path file, long index) {
         LOG.warn(
                 "CONSORT-H204 group={} this node's state up to index {} is saved in {}, because the group may lack some of it",
@@ -336,6 +357,12 @@ public final class GroupStatus {
         return listeners;
     }
 
+    private long missingVoters() {
+        return voters.stream()
+                .filter(voter -> view().flatMap(voter::memberOf).isEmpty())
+                .count();
+    }
+
     /** Adds the statistics of the protocol and of this status, by name. */
     public void describe(Map<String, String> into) {
         into.putAll(protocolStatistics);
@@ -348,6 +375,8 @@ public final class GroupStatus {
         into.put("stack", stack().toString());
         into.put("view.number", String.valueOf(view().map(View::number).orElse(0L)));
         into.put("view.members", String.valueOf(view().map(View::size).orElse(0)));
+        into.put("rescue.files", String.valueOf(rescueFiles.size()));
+        into.put("voters.missing", String.valueOf(missingVoters()));
         into.put("transport", SecurityLevel.transport(transport));
         into.put("security", SecurityLevel.security(transport));
     }

@@ -1,6 +1,7 @@
 package org.consort.host.context;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -79,6 +80,7 @@ public final class MemberContext {
     private final MemberExecutor executor;
     private final Lifecycle lifecycle;
     private final ProtocolGuard guard;
+    private final Conditions conditions = new Conditions(this::now, this::conditionsChanged);
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private final AtomicBoolean distrusted = new AtomicBoolean();
     private boolean isActive;
@@ -264,7 +266,19 @@ public final class MemberContext {
         status().state(Group.State.JOINING, why);
     }
 
-    /** A reason to be blocked, or a warning, has changed: the member reports its state again. */
+    /** Where a part reports a problem that it has found. */
+    public Conditions conditions() {
+        return conditions;
+    }
+
+    private void conditionsChanged(List<Group.Condition> raised) {
+        if (phase != Phase.OVER) {
+            status().raised(raised);
+            statusChanged();
+        }
+    }
+
+    /** A reason to be blocked has changed: the member reports its state again. */
     public void statusChanged() {
         lifecycle.statusChanged();
     }

@@ -5,9 +5,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.consort.Group.Condition.Kind;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.host.context.Conditions;
 import org.consort.host.context.HostSettings;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.Phase;
@@ -61,7 +63,7 @@ public final class Sponsor implements MembershipListener {
 
     private final long leaseNanos;
     private final Map<MemberId, StateSender> transfers = new LinkedHashMap<>();
-    private String failure = "";
+    private final Conditions.Source failing;
     /** When the next joiner may try it again. */
     private long failureEndNanos;
 
@@ -81,6 +83,7 @@ public final class Sponsor implements MembershipListener {
             CrashReports crashReports,
             RemainingCopies remainingCopies) {
         this.context = context;
+        this.failing = context.conditions().source(Kind.TRANSFER_FAILING);
         this.state = state;
         this.peers = peers;
         this.retention = retention;
@@ -179,8 +182,8 @@ public final class Sponsor implements MembershipListener {
         if (delay.isPresent()) {
             return respond(Verdict.WAIT, delay.get());
         }
-        if (!failure.isEmpty() && nowNanos < failureEndNanos) {
-            return respond(Verdict.WAIT, failure);
+        if (failing.isRaised() && nowNanos < failureEndNanos) {
+            return respond(Verdict.WAIT, failing.message());
         }
         if (!transfers.containsKey(id) && transfers.size() >= TRANSFER_LIMIT) {
             return respond(Verdict.WAIT, context.self() + " is already serving " + TRANSFER_LIMIT + " joiners");
@@ -410,16 +413,8 @@ public final class Sponsor implements MembershipListener {
      * @param why it could not; empty if it could
      */
     private void wroteState(String why) {
-        failure = why.isEmpty() ? "" : context.self().name() + " can't send the group's state to joiners: " + why;
+        failing.set(why.isEmpty() ? "" : context.self().name() + " can't send the group's state to joiners: " + why);
         failureEndNanos = context.now() + FAILURE_NANOS;
-        if (context.phase() == Phase.MEMBER) {
-            context.statusChanged();
-        }
-    }
-
-    /** Why no node can join through this member; empty if nodes can. */
-    public String warning() {
-        return failure;
     }
 
     /** Called after every burst. Sends what was delivered on to the joiners. */

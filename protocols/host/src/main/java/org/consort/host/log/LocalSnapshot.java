@@ -46,6 +46,7 @@ public final class LocalSnapshot {
 
     private List<String> enabledNames = List.of();
     private long memoryBytesEach;
+    private int users = 1;
     private volatile boolean isConsumed;
 
     /**
@@ -196,8 +197,16 @@ public final class LocalSnapshot {
         return Map.copyOf(spools);
     }
 
-    /** Releases everything, after the earlier tasks of the transfer executor. */
+    /** Adds a user, which has to {@link #close} this snapshot too. */
+    public synchronized void retain() {
+        users++;
+    }
+
+    /** If this is the last user, releases everything, after the earlier tasks of the transfer executor. */
     public synchronized void close() {
+        if (--users > 0) {
+            return;
+        }
         live.values().forEach(Snapshot::close);
         live.clear();
         transfer.execute(() -> {

@@ -1,9 +1,9 @@
 package org.consort.host.member;
 
-import java.util.List;
 import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome.Reason;
+import org.consort.host.context.Conditions;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
@@ -36,6 +36,7 @@ final class Ejection {
     private final SubmissionQueue submissions;
     private final Sponsor sponsor;
     private final VoteAnswers votes;
+    private final Conditions.Source distrusted;
     private final long leaveNanos;
     private final long suspicionNanos;
 
@@ -55,6 +56,7 @@ final class Ejection {
         this.submissions = submissions;
         this.sponsor = sponsor;
         this.votes = votes;
+        this.distrusted = context.conditions().source(Group.Condition.Kind.STATE_DISTRUSTED);
         this.leaveNanos = context.settings().timing().leaveNanos();
         this.suspicionNanos = context.settings().timing().suspicionNanos();
     }
@@ -107,6 +109,11 @@ final class Ejection {
     }
 
     void tick(long nowNanos) {
+        // The host also ejects a member whose state is sound, for as long as a model is missing.
+        if (!state.isAlone()
+                || !context.distrusted().get() && state.missingModel().isEmpty()) {
+            distrusted.clear();
+        }
         if (!context.isEjected() || context.isLeaveRequested()) {
             return;
         }
@@ -124,12 +131,9 @@ final class Ejection {
 
     private void remainAsLastMember() {
         String explained = context.ejection() + "; but it stays, since no other member has the group's state";
-        if (!context.status().has(Group.Condition.Kind.STATE_DISTRUSTED)) {
+        if (!distrusted.isRaised()) {
             LOG.error("CONSORT-H203 group={} member={} {}", context.name(), context.self(), explained);
-            context.status()
-                    .state(
-                            Group.State.ACTIVE,
-                            List.of(new Group.Condition(Group.Condition.Kind.STATE_DISTRUSTED, explained)));
+            distrusted.set(explained);
         }
     }
 }

@@ -30,6 +30,7 @@ import org.consort.View;
 import org.consort.VoterId;
 import org.consort.host.backup.LiveBackup;
 import org.consort.host.backup.StateRescue;
+import org.consort.host.context.ForceAdvice;
 import org.consort.host.context.GroupContext;
 import org.consort.host.context.GroupStatus.ProtocolFailure;
 import org.consort.host.context.HostSettings;
@@ -299,18 +300,7 @@ public final class LocalMember {
         ejection = new Ejection(context, state, peers, submissions, sponsor, votes);
         ResponseTimeout response = new ResponseTimeout(timing.responseNanos(), timing.suspicionNanos());
         statistics = new MemberStatistics(context, state, peers, sender, detector, silence, response, epochs);
-        reporter = new StatusReporter(
-                context,
-                state,
-                storage,
-                orderingWatchdog,
-                backpressure,
-                merge,
-                replicas,
-                sponsor,
-                crashReports,
-                remainingCopies,
-                modelUpdates);
+        reporter = new StatusReporter(context, state, orderingWatchdog, this::stallAdvice);
         links = new LinkEvents(
                 context, peers, sender, epochs, joiner, sponsor, merge, probe, heartbeats, transportUpdate);
         frames = new FrameDispatcher(context, peers, driver, state, replicas, joiner);
@@ -781,6 +771,7 @@ public final class LocalMember {
                 votes.tick();
                 voterChanges.tick(now);
                 upgrade.tick();
+                modelUpdates.tick();
                 cleanup.tick();
                 protocolUpdate.tick(now);
                 transportUpdate.tick();
@@ -838,6 +829,23 @@ public final class LocalMember {
 
     private Optional<String> updatingModel() {
         return modelUpdates.updating();
+    }
+
+    /** What an operator can do about a stall, to be appended to its reason; empty if there is nothing. */
+    private String stallAdvice() {
+        String denial = merge.denial();
+        if (!denial.isEmpty()) {
+            return "; " + denial;
+        }
+        if (state.forceable().isEmpty()) {
+            return "";
+        }
+        if (state.isDurable()) {
+            return replicas.forceAdvice();
+        }
+        return ". " + crashReports.missingReports()
+                + new ForceAdvice(context.name(), state.namedStack())
+                        .text(remainingCopies.withoutFiles(), remainingCopies.unheard());
     }
 
     private boolean hasSponsor() {

@@ -3,32 +3,23 @@ package org.consort.host.member;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 import org.consort.Group;
-import org.consort.Group.Condition;
 import org.consort.Group.Condition.Kind;
 import org.consort.View;
-import org.consort.host.context.ForceAdvice;
+import org.consort.host.context.Conditions;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.context.MembershipListener;
-import org.consort.host.join.Sponsor;
-import org.consort.host.membership.CrashReports;
-import org.consort.host.merge.PartitionMerge;
-import org.consort.host.ordering.Backpressure;
 import org.consort.host.ordering.OrderingWatchdog;
-import org.consort.host.recovery.RemainingCopies;
-import org.consort.host.recovery.Replicas;
 import org.consort.host.state.GroupState;
-import org.consort.host.storage.LogStorage;
-import org.consort.host.update.ModelBundleUpdates;
 import org.consort.spi.protocol.VoterSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Derives what users see, the {@link org.consort.host.context.GroupStatus}, from the changes of the membership and from
- * the warnings of the parts. Group's thread.
+ * Derives what users see, the {@link org.consort.host.context.GroupStatus}, from the changes of the membership.
+ * The parts raise their {@link Conditions} themselves. Group's thread.
  */
 final class StatusReporter implements MembershipListener {
 
@@ -36,42 +27,22 @@ final class StatusReporter implements MembershipListener {
 
     private final MemberContext context;
     private final GroupState state;
-    private final LogStorage storage;
     private final OrderingWatchdog orderingWatchdog;
-    private final Backpressure backpressure;
-    private final PartitionMerge merge;
-    private final Replicas replicas;
-    private final Sponsor sponsor;
-    private final CrashReports crashReports;
-    private final RemainingCopies remainingCopies;
-    private final ModelBundleUpdates modelUpdates;
-    private String policyWarning = "";
-    private String voterWarning = "";
-    private String storeWarning = "";
+    private final Supplier<String> advice;
+    private final Conditions.Source policyDiffers;
+    private final Conditions.Source voterMissing;
+    private final Conditions.Source storeNearlyFull;
 
+    /** @param advice what an operator can do about a stall, to be appended to its reason */
     StatusReporter(
-            MemberContext context,
-            GroupState state,
-            LogStorage storage,
-            OrderingWatchdog orderingWatchdog,
-            Backpressure backpressure,
-            PartitionMerge merge,
-            Replicas replicas,
-            Sponsor sponsor,
-            CrashReports crashReports,
-            RemainingCopies remainingCopies,
-            ModelBundleUpdates modelUpdates) {
+            MemberContext context, GroupState state, OrderingWatchdog orderingWatchdog, Supplier<String> advice) {
         this.context = context;
         this.state = state;
-        this.storage = storage;
         this.orderingWatchdog = orderingWatchdog;
-        this.backpressure = backpressure;
-        this.merge = merge;
-        this.replicas = replicas;
-        this.sponsor = sponsor;
-        this.crashReports = crashReports;
-        this.remainingCopies = remainingCopies;
-        this.modelUpdates = modelUpdates;
+        this.advice = advice;
+        this.policyDiffers = context.conditions().source(Kind.POLICY_DIFFERS);
+        this.voterMissing = context.conditions().source(Kind.VOTER_MISSING);
+        this.storeNearlyFull = context.conditions().source(Kind.STORE_NEARLY_FULL);
     }
 
     @Override
@@ -86,15 +57,15 @@ final class StatusReporter implements MembershipListener {
                         state.epoch(),
                         state.protocol().statistics());
         // Only the founder of a durable group uses the names in its policy.
-        policyWarning = state.isDurable() && view.policy() == context.settings().policy()
-                ? ""
-                : context.settings().policyWarning(view);
+        String policyWarning =
+                state.isDurable() && view.policy() == context.settings().policy()
+                        ? ""
+                        : context.settings().policyWarning(view);
         if (!policyWarning.isEmpty()) {
             LOG.warn("CONSORT-H117 group={} member={} {}", context.name(), context.self(), policyWarning);
         }
-        if (!policyWarning.isEmpty() || how == Arrival.RECOVERED) {
-            report();
-        }
+        policyDiffers.set(policyWarning);
+        report();
         checkVoters();
     }
 
@@ -102,11 +73,7 @@ final class StatusReporter implements MembershipListener {
     void checkVoters() {
         context.status().voters(state.voters().ids());
         if (context.status().state() != Group.State.JOINING) {
-            String before = voterWarning;
-            voterWarning = voterWarning(state.voters(), state.view());
-            if (!voterWarning.equals(before)) {
-                report();
-            }
+            voterMissing.set(voterWarning(state.voters(), state.view()));
         }
     }
 
@@ -152,11 +119,7 @@ final class StatusReporter implements MembershipListener {
 
     /** Reports a nearly full store, unless a model has its own limit, to which the budget does not apply. */
     void checkStore(boolean hasOwnLimit) {
-        String warning = hasOwnLimit ? "" : context.memory().warning();
-        if (!warning.equals(storeWarning) && context.status().state() == Group.State.ACTIVE) {
-            storeWarning = warning;
-            report();
-        }
+        storeNearlyFull.set(hasOwnLimit ? "" : context.memory().warning());
     }
 
     /** Reports a stall as soon as it has lasted long enough. */
@@ -166,53 +129,25 @@ final class StatusReporter implements MembershipListener {
         }
     }
 
-    /** Reports whether the group can continue, and why not, or what else an operator has to know. */
+    /** Reports whether the group can continue, and why not. */
     void report() {
         if (context.phase() == Phase.JOINING
                 || state.isBrieflyStalled() && context.status().state() == Group.State.ACTIVE) {
             return;
         }
         String stalled = state.stalled();
-        String trouble = storage.warning();
+        String trouble = context.conditions().message(Kind.DISK_FAILING);
         String stopped = orderingWatchdog.warning();
         String blocked = "";
         if (!stalled.isEmpty()) {
-            blocked = stalled + (trouble.isEmpty() ? advice() : ". " + trouble);
+            blocked = stalled + (trouble.isEmpty() ? advice.get() : ". " + trouble);
         } else if (!stopped.isEmpty()) {
             boolean isFounding = state.voters().stage() == VoterSet.Stage.FOUNDING;
             String cause = isFounding ? "writes wait until all of static.members have a vote" : stopped;
-            blocked = trouble.isEmpty() ? cause + (voterWarning.isEmpty() ? "" : "; " + voterWarning) : trouble;
+            blocked = trouble.isEmpty()
+                    ? cause + (voterMissing.isRaised() ? "; " + voterMissing.message() : "")
+                    : trouble;
         }
-        List<Condition> conditions = Stream.of(
-                        new Condition(Kind.UNAVAILABLE, blocked),
-                        new Condition(Kind.DISK_FAILING, trouble),
-                        new Condition(Kind.OTHER_GROUP, replicas.warning()),
-                        new Condition(Kind.OTHER_GROUP, merge.warning()),
-                        new Condition(
-                                Kind.TRANSFER_FAILING, modelUpdates.warning().orElseGet(sponsor::warning)),
-                        new Condition(Kind.SLOW_CALLBACKS, backpressure.warning()),
-                        new Condition(Kind.POLICY_DIFFERS, policyWarning),
-                        new Condition(Kind.VOTER_MISSING, voterWarning),
-                        new Condition(Kind.STORE_NEARLY_FULL, storeWarning))
-                .filter(condition -> !condition.message().isEmpty())
-                .toList();
-        context.status().state(blocked.isEmpty() ? Group.State.ACTIVE : Group.State.BLOCKED, conditions);
-    }
-
-    /** What an operator can do about a stall, to be appended to its reason; empty if there is nothing. */
-    private String advice() {
-        String denial = merge.denial();
-        if (!denial.isEmpty()) {
-            return "; " + denial;
-        }
-        if (state.forceable().isEmpty()) {
-            return "";
-        }
-        if (state.isDurable()) {
-            return replicas.forceAdvice();
-        }
-        return ". " + crashReports.missingReports()
-                + new ForceAdvice(context.name(), state.namedStack())
-                        .text(remainingCopies.withoutFiles(), remainingCopies.unheard());
+        context.status().state(blocked.isEmpty() ? Group.State.ACTIVE : Group.State.BLOCKED, blocked);
     }
 }

@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.consort.Group.Condition;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.host.context.Conditions;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
@@ -53,7 +55,7 @@ public final class PartitionMerge implements MembershipListener {
     private final Set<Long> warnedOf = new HashSet<>();
 
     private long approachDueNanos;
-    private String warning = "";
+    private final Conditions.Source otherGroup;
     private String denial = "";
     private long deniedUntilNanos = Long.MIN_VALUE;
     /** When this member last met another group. */
@@ -62,6 +64,7 @@ public final class PartitionMerge implements MembershipListener {
     /** @param ownSide describes this member's side at the time of the call */
     public PartitionMerge(MemberContext context, GroupState state, Supplier<StateCopy> ownSide) {
         this.context = context;
+        this.otherGroup = context.conditions().source(Condition.Kind.OTHER_GROUP);
         this.state = state;
         this.ownSide = ownSide;
         this.suspicionNanos = context.settings().timing().suspicionNanos();
@@ -154,7 +157,7 @@ public final class PartitionMerge implements MembershipListener {
         }
         Decision decision = decide(from.id(), theirs);
         if (decision.action() == Action.REFUSE) {
-            warn(decision.why());
+            otherGroup.set(decision.why());
             logOtherGroup(from.id(), theirs);
             return Reply.NONE;
         }
@@ -187,18 +190,6 @@ public final class PartitionMerge implements MembershipListener {
     /** Why another node denies access to this one; empty if none has done so recently. */
     public String denial() {
         return context.now() < deniedUntilNanos ? denial : "";
-    }
-
-    /** What an operator has to decide; empty if there is nothing. */
-    public String warning() {
-        return warning;
-    }
-
-    private void warn(String text) {
-        if (!text.equals(warning)) {
-            warning = text;
-            context.statusChanged();
-        }
     }
 
     private void logOtherGroup(MemberId from, Heartbeat theirs) {
@@ -302,7 +293,7 @@ public final class PartitionMerge implements MembershipListener {
     public void tick(long nowNanos) {
         promises.values().removeIf(until -> until <= nowNanos);
         if (nowNanos - metNanos > WARNING_FACTOR * suspicionNanos) {
-            warn("");
+            otherGroup.clear();
         }
     }
 

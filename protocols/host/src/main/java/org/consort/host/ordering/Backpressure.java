@@ -1,6 +1,8 @@
 package org.consort.host.ordering;
 
+import org.consort.Group.Condition.Kind;
 import org.consort.Outcome.Reason;
+import org.consort.host.context.Conditions;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.metrics.GroupCounters.Count;
@@ -28,6 +30,8 @@ import org.slf4j.LoggerFactory;
 public final class Backpressure {
 
     private static final Logger LOG = LoggerFactory.getLogger(Backpressure.class);
+    private static final String SLOW_HERE =
+            "a callback of the application blocks or can't keep up, and the group's futures and listeners wait for it. Move its work to another thread";
 
     private final MemberContext context;
     private final Peers peers;
@@ -35,12 +39,13 @@ public final class Backpressure {
     private final SubmissionQueue submissions;
     private final SubmissionPacer pacer;
     private final Callbacks callbacks;
+    private final Conditions.Source slowCallbacks;
+    private final Conditions.Source throttled;
     private final long stallNanos;
     private final long noticeNanos;
     private boolean lagging;
     private boolean limitsWrites;
     private boolean limitsForSnapshot;
-    private String warning = "";
     private long lastDone;
     private long progressNanos;
 
@@ -56,6 +61,8 @@ public final class Backpressure {
         this.sender = sender;
         this.submissions = submissions;
         this.callbacks = context.executors().callbacks();
+        this.slowCallbacks = context.conditions().source(Kind.SLOW_CALLBACKS);
+        this.throttled = context.conditions().source(Kind.WRITES_THROTTLED);
         this.stallNanos = context.settings().timing().callbackStallNanos();
         this.noticeNanos = context.settings().timing().suspicionNanos();
     }
@@ -105,19 +112,10 @@ public final class Backpressure {
         }
         limitsWrites = limits;
 
-        String found = pacer.limitedBy(nowNanos)
+        throttled.set(pacer.limitedBy(nowNanos)
                 .map(sponsor -> "writes are slowed down until a node that joins through " + sponsor.name()
                         + " has caught up, or that member has written a snapshot; see transfer.throttle.min.bytes")
-                .orElse("");
-        if (!found.equals(warning)) {
-            warning = found;
-            context.statusChanged();
-        }
-    }
-
-    /** Why this member's writes are limited; empty if they are not. */
-    public String warning() {
-        return warning;
+                .orElse(""));
     }
 
     /** A sponsor limits this member's writes. */
@@ -143,13 +141,15 @@ public final class Backpressure {
     public void tick(long nowNanos) {
         callbacks.warnIfBlocked(nowNanos);
         check(nowNanos);
+        long done = callbacks.done();
+        boolean isStuck = done == lastDone && callbacks.queued() > 0;
+        lastDone = done;
+        slowCallbacks.setIfLasting(lagging || isStuck ? SLOW_HERE : slowMember(nowNanos));
         if (!lagging) {
             return;
         }
         notifyMembers(nowNanos);
-        long done = callbacks.done();
-        if (done != lastDone) {
-            lastDone = done;
+        if (!isStuck) {
             progressNanos = nowNanos;
         } else if (nowNanos - progressNanos > stallNanos) {
             context.finish(
@@ -158,6 +158,15 @@ public final class Backpressure {
                             + stallNanos / 1_000_000 + " ms with " + callbacks.queuedBytes()
                             + " bytes waiting, and this member must not block the group any longer; see callback.stall.ms");
         }
+    }
+
+    private String slowMember(long nowNanos) {
+        return peers.members().stream()
+                .filter(peer -> peer.isSlow(nowNanos))
+                .findFirst()
+                .map(peer -> "submissions wait, because the application's callbacks at " + peer.id.name()
+                        + " can't keep up; see the log of that node")
+                .orElse("");
     }
 
     private void setLagging(boolean toLagging, long nowNanos) {

@@ -3,7 +3,6 @@ package org.consort.host.ordering;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.consort.Group;
 import org.consort.host.context.ForceAdvice;
 import org.consort.host.context.MemberContext;
 import org.consort.host.metrics.GroupCounters.Count;
@@ -93,8 +92,7 @@ public final class OrderingWatchdog {
             return "nothing is ordered: the group waits for " + pausing + ", which announced a pause, for example to"
                     + " update a bundle. It continues when that pause ends, or after pause.limit.ms";
         }
-        if (context.status().has(Group.Condition.Kind.DISK_FAILING)
-                || state.isDurable() && nowNanos - deliveredNanos < DISK_LIMIT_NANOS) {
+        if (state.isDiskFailing() || state.isDurable() && nowNanos - deliveredNanos < DISK_LIMIT_NANOS) {
             return "nothing is ordered although submissions are waiting: check the disks of the voters";
         }
         return "nothing was ordered for " + LIMIT_NANOS / 1_000_000_000L

@@ -9,12 +9,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.consort.Group;
 import org.consort.Group.Condition;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.ProtocolStack;
 import org.consort.View;
+import org.consort.host.context.Conditions;
 import org.consort.host.context.ForceAdvice;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
@@ -73,6 +73,7 @@ public final class GroupRecovery implements MembershipListener {
     private final PeerLinks peers;
     private final Replicas replicas;
     private final TransportRedirect redirect;
+    private final Conditions.Source readOverdue;
     private final long suspicionNanos;
     private volatile long readDueNanos;
     private boolean isReading = true;
@@ -114,6 +115,7 @@ public final class GroupRecovery implements MembershipListener {
         this.peers = peers;
         this.replicas = replicas;
         this.redirect = redirect;
+        this.readOverdue = context.conditions().source(Condition.Kind.DISK_FAILING);
         this.suspicionNanos = context.settings().timing().suspicionNanos();
     }
 
@@ -319,10 +321,13 @@ public final class GroupRecovery implements MembershipListener {
         if (kept.isPresent() || isSeeking() && renews()) {
             return Optional.empty();
         }
-        if (nowNanos > readDueNanos) {
-            String why =
-                    "this node waits for earlier writes to " + storage.disk().where();
-            context.status().state(Group.State.JOINING, why, new Condition(Condition.Kind.DISK_FAILING, why));
+        readOverdue.set(
+                nowNanos > readDueNanos
+                        ? "this node waits for earlier writes to "
+                                + storage.disk().where()
+                        : "");
+        if (readOverdue.isRaised()) {
+            context.explain(readOverdue.message());
         }
         followTransport(nowNanos);
         if (isSeeking() && source.isEmpty()) {
@@ -389,19 +394,14 @@ public final class GroupRecovery implements MembershipListener {
                 : state.isOnDisk() ? "it is catching up" : "it is writing a snapshot";
         String why = Stream.of(
                         replicas.conflict().orElse(""),
-                        storage.warning(),
+                        context.conditions().message(Condition.Kind.DISK_FAILING),
                         parked,
                         context.executors().callbacks().lag() ? "it waits for the application's callbacks" : "",
                         state.stalled() + replicas.forceAdvice())
                 .filter(text -> !text.isEmpty())
                 .findFirst()
                 .orElse(waiting);
-        context.status()
-                .state(
-                        Group.State.JOINING,
-                        (why.equals(parked) ? "" : "this node has the group's log, but ") + why + refusal,
-                        new Condition(Condition.Kind.DISK_FAILING, storage.warning()),
-                        new Condition(Condition.Kind.OTHER_GROUP, replicas.warning()));
+        context.explain((why.equals(parked) ? "" : "this node has the group's log, but ") + why + refusal);
     }
 
     /** Why the search for the group has failed in a way that needs an operator; empty if it has not. */
@@ -444,6 +444,7 @@ public final class GroupRecovery implements MembershipListener {
 
     @Override
     public void joined(View view, Arrival how) {
+        readOverdue.clear();
         replicas.freeze(false);
         context.notes().distrust(false);
         context.group().exclusions().recordReturn(context.self().name(), context.now());

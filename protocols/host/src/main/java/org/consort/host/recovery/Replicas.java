@@ -8,10 +8,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.consort.Group.Condition.Kind;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.VoterId;
+import org.consort.host.context.Conditions;
 import org.consort.host.context.ForceAdvice;
 import org.consort.host.context.MemberContext;
 import org.consort.host.membership.Membership;
@@ -87,6 +89,7 @@ public final class Replicas {
     private final MemberModels models;
     private final PeerLinks peers;
     private final Function<LogAnnouncement, Optional<String>> admission;
+    private final Conditions.Source otherLog;
     private final long suspicionNanos;
     private final Map<MemberId, Contact> contacts = new LinkedHashMap<>();
 
@@ -104,7 +107,6 @@ public final class Replicas {
     private long nextAnnouncementNanos = Long.MIN_VALUE;
     private long majorityNanos;
     private boolean lacksMajority;
-    private String warning = "";
 
     /** @param admission says which module a node lacks */
     public Replicas(
@@ -120,6 +122,7 @@ public final class Replicas {
         this.models = models;
         this.peers = peers;
         this.admission = admission;
+        this.otherLog = context.conditions().source(Kind.OTHER_GROUP);
         this.suspicionNanos = context.settings().timing().suspicionNanos();
         this.majorityNanos = context.now();
     }
@@ -396,11 +399,11 @@ public final class Replicas {
             majorityNanos = nowNanos;
         }
         boolean lacks = nowNanos - majorityNanos > PATIENCE_FACTOR * suspicionNanos;
-        if (!found.isEmpty() && !found.equals(warning)) {
+        if (!found.isEmpty() && !found.equals(otherLog.message())) {
             log(found);
         }
-        if (!found.equals(warning) || lacks != lacksMajority) {
-            warning = found;
+        otherLog.set(found);
+        if (lacks != lacksMajority) {
             lacksMajority = lacks;
             context.statusChanged();
         }
@@ -436,14 +439,9 @@ public final class Replicas {
                 .findFirst();
     }
 
-    /** A conflict of logs that an operator has to resolve; empty if there is none. */
-    public String warning() {
-        return warning;
-    }
-
     /** To be appended to the reason of a stall; empty while the group may continue by itself. */
     public String forceAdvice() {
-        return lacksMajority && warning.isEmpty()
+        return lacksMajority && !otherLog.isRaised()
                 ? ". " + new ForceAdvice(context.name(), state.namedStack()).text(Set.of(), Set.of())
                 : "";
     }

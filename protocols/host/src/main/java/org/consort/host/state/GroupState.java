@@ -141,7 +141,7 @@ public final class GroupState implements GroupSnapshot.Source {
     }
 
     public boolean isDiskFailing() {
-        return !storage.warning().isEmpty();
+        return storage.isFailing();
     }
 
     /** See {@link LogStorage#isLogTooLong}. */

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import org.consort.Group.Condition.Kind;
+import org.consort.host.context.Conditions;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.log.EntryFormatter;
@@ -32,6 +34,7 @@ public final class LogStorage implements EpochLog.Owner {
     private record Kept(EpochLog epochLog, Protocol machine) {}
 
     private final MemberContext context;
+    private final Conditions.Source failing;
     private final Runnable snapshotStored;
     private final Disk disk;
     private final EpochLog.LogFolder folder;
@@ -49,6 +52,7 @@ public final class LogStorage implements EpochLog.Owner {
     /** @param snapshotStored runs whenever a snapshot is on disk */
     public LogStorage(MemberContext context, Runnable snapshotStored) {
         this.context = context;
+        this.failing = context.conditions().source(Kind.DISK_FAILING);
         this.snapshotStored = snapshotStored;
         this.disk =
                 new TimedDisk(context.disk(), context::now, context.counters().fsyncs());
@@ -181,6 +185,7 @@ public final class LogStorage implements EpochLog.Owner {
     }
 
     public void tick(long nowNanos) {
+        reportDisk();
         if (context.notes().hasBackup() && context.phase() == Phase.MEMBER && hasBegun()) {
             context.notes().hasBackup(false);
             drop(() -> {
@@ -294,7 +299,7 @@ public final class LogStorage implements EpochLog.Owner {
                     disk.where(),
                     why);
         }
-        context.statusChanged();
+        reportDisk();
         machineOf(epochLog).ifPresent(machine -> machine.diskFails(why, context.now()));
     }
 
@@ -307,11 +312,14 @@ public final class LogStorage implements EpochLog.Owner {
         return Optional.empty();
     }
 
-    /** What a working member reports about its disk; empty if nothing is wrong. */
-    public String warning() {
+    private void reportDisk() {
         LogCompactor compactor = present;
         String trouble = compactor == null ? "" : compactor.epochLog().error();
-        return trouble.isEmpty() ? "" : "this member's disk is failing: " + trouble;
+        failing.set(trouble.isEmpty() ? "" : "this member's disk is failing: " + trouble);
+    }
+
+    public boolean isFailing() {
+        return failing.isRaised();
     }
 
     public void describe(Map<String, String> into) {

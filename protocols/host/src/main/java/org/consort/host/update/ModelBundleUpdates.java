@@ -11,7 +11,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Delivery;
+import org.consort.Group.Condition.Kind;
 import org.consort.Outcome;
+import org.consort.host.context.Conditions;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
@@ -83,6 +85,8 @@ public final class ModelBundleUpdates {
     private final MemberModels models;
     private final SubmissionQueue submissions;
     private final RollingUpgrade upgrade;
+    private final Conditions.Source missing;
+    private final Conditions.Source notStarted;
 
     private final Map<Integer, Update> updates = new LinkedHashMap<>();
 
@@ -100,6 +104,8 @@ public final class ModelBundleUpdates {
         this.models = models;
         this.submissions = submissions;
         this.upgrade = upgrade;
+        this.missing = context.conditions().source(Kind.MODEL_MISSING);
+        this.notStarted = context.conditions().source(Kind.TRANSFER_FAILING);
     }
 
     /** The answer to submitters while a model is being updated. */
@@ -118,13 +124,21 @@ public final class ModelBundleUpdates {
                 .or(() -> postponed.keySet().stream().findFirst());
     }
 
-    /** What an operator has to do about a postponed model; empty if there is none. */
-    public Optional<String> warning() {
-        return postponed.keySet().stream()
+    /** At every tick of a member. */
+    public void tick() {
+        missing.setIfLasting(updating()
+                .filter(name -> !postponed.containsKey(name))
+                .map(name -> "model '" + name + "' refuses requests until its bundle is started again")
+                .orElse(""));
+    }
+
+    private void reportPostponed() {
+        notStarted.set(postponed.keySet().stream()
                 .findFirst()
                 .map(
                         name -> "model '" + name
-                                + "' has not started, so this member can't admit nodes or take backups: install a working version, and don't restart the node");
+                                + "' has not started, so this member can't admit nodes or take backups: install a working version, and don't restart the node")
+                .orElse(""));
     }
 
     /** An added model may fail at all members at once. Unless the state is on disk, they have to continue without the model. */
@@ -154,7 +168,7 @@ public final class ModelBundleUpdates {
                 slot.name(),
                 new ModelStandIn(Optional.empty(), () -> context.execute(() -> context.eject(context.self(), why))));
         discard(slot);
-        context.execute(context::statusChanged);
+        context.execute(this::reportPostponed);
     }
 
     private void startPostponed(ModelSlot slot, StateMachine machine, ModelStandIn standIn) {
@@ -164,7 +178,7 @@ public final class ModelBundleUpdates {
         standIn.replay(machine, slot.version());
         postponed.remove(slot.name());
         models.followLevels();
-        context.statusChanged();
+        reportPostponed();
     }
 
     /** Gives a machine to exactly those of the models outside the group that are installed. A faulty one must not end the member. */
@@ -442,6 +456,7 @@ public final class ModelBundleUpdates {
 
     private void forget(Update update) {
         updates.remove(update.slot.number());
+        tick();
         upgrade.endWithdrawal(update.slot.name());
         Spool saved = update.state;
         context.executors().transfer().execute(() -> {

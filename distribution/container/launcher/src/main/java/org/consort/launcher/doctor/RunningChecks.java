@@ -67,6 +67,13 @@ final class RunningChecks {
                                 ? new Finding(what, "'consort voters list' shows which voters are missing")
                                 : finding(what));
             }
+            if (each instanceof Map<?, ?> group && group.get("rescueFiles") instanceof List<?> files) {
+                files.forEach(
+                        file -> found.add(
+                                new Finding(
+                                        file + " has state that group '" + group.get("group") + "' may lack",
+                                        "read it with 'consort log', then delete it; see 'Rescue files' in docs/operations/backup.md")));
+            }
         }
         return found;
     }

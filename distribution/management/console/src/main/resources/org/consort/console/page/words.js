@@ -113,7 +113,7 @@ export function alarm(group) {
   if (group.state === "BLOCKED" || group.state === "LEFT") {
     return "bad";
   }
-  return group.state !== "ACTIVE" || !group.healthy || group.why || group.members.some(isAway) ? "doubt" : "";
+  return group.state !== "ACTIVE" || !group.healthy || group.why || group.rescueFiles?.length > 0 || group.members.some(isAway) ? "doubt" : "";
 }
 
 // The second line.
@@ -123,6 +123,9 @@ export const story = (group, events, now) => (group.state === "ACTIVE" ? `${shap
 function news(group, events, now) {
   if (group.why || group.state !== "ACTIVE") {
     return group.why && sentence(group.why);
+  }
+  if (group.rescueFiles?.length > 0) {
+    return `${group.self} has saved state that the group may lack, in ${list(group.rescueFiles)}.`;
   }
   const suspects = group.members.filter((member) => member.suspected).map((member) => member.name);
   if (suspects.length > 0) {
