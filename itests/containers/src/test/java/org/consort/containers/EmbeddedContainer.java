@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.consort.launcher.SharedPackages;
@@ -33,6 +34,7 @@ import org.osgi.framework.ServiceRegistration;
 import org.osgi.framework.launch.Framework;
 import org.osgi.framework.launch.FrameworkFactory;
 import org.osgi.framework.startlevel.BundleStartLevel;
+import org.osgi.framework.wiring.FrameworkWiring;
 
 /** The distribution's bundles in a framework of this JVM, with a home of its own. */
 final class EmbeddedContainer implements AutoCloseable {
@@ -108,6 +110,21 @@ final class EmbeddedContainer implements AutoCloseable {
             throw new AssertionError(found.size() + " bundles " + name + ": " + found);
         }
         return found.get(0);
+    }
+
+    /** The symbolic names of the installed bundles, without the framework's. */
+    List<String> bundleNames() {
+        return Stream.of(framework.getBundleContext().getBundles())
+                .skip(1)
+                .map(Bundle::getSymbolicName)
+                .toList();
+    }
+
+    /** Restarts a bundle with new classes, and all that depend on it. */
+    CompletableFuture<Void> refresh(String name) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        framework.adapt(FrameworkWiring.class).refreshBundles(List.of(bundle(name)), event -> done.complete(null));
+        return done;
     }
 
     /** Updates a bundle from a jar, and checks that it is active again. */

@@ -51,7 +51,8 @@ public final class ConsortNode implements Node {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConsortNode.class);
     private static final long CLOSE_NANOS = 5_000_000_000L;
-    private static final long RESCUE_MINUTES = 5;
+    /** How long a node that closes waits for the files with its state. */
+    public static final long SAVE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private final NodeSettings settings;
     private final ModuleRegistry modules;
@@ -264,7 +265,7 @@ public final class ConsortNode implements Node {
 
     private void left(HostedGroup group) {
         synchronized (groups) {
-            rescueFiles = CompletableFuture.allOf(rescueFiles, group.rescue().written());
+            rescueFiles = CompletableFuture.allOf(rescueFiles, group.written());
             groups.remove(group.name(), group);
         }
     }
@@ -377,6 +378,21 @@ public final class ConsortNode implements Node {
         close(HostedGroup::leave);
     }
 
+    /**
+     * Leaves a group because the code that runs it is about to be restarted. The state of a group in memory goes to a file.
+     * The next node that joins the group with this data directory continues as if this one had only rejoined.
+     *
+     * @return completes when the node has left, and that file is written
+     */
+    public static CompletableFuture<Void> suspend(Group group) {
+        return group instanceof HostedGroup hosted ? hosted.suspend() : group.leave();
+    }
+
+    /** Closes this node, and {@linkplain #suspend(Group) suspends} its groups. */
+    public void suspend() {
+        close(HostedGroup::suspend);
+    }
+
     /** Closes this node when the JVM shuts down, unless it is closed by then. */
     void closeAtExit() {
         Thread hook = new Thread(() -> close(HostedGroup::leaveAtExit), "consort-" + name() + "-shutdown");
@@ -424,9 +440,9 @@ public final class ConsortNode implements Node {
 
     private void close(CompletableFuture<Void> left, long limitNanos) {
         environment.await(left, limitNanos);
-        environment.await(rescueFiles, TimeUnit.MINUTES.toNanos(RESCUE_MINUTES));
+        environment.await(rescueFiles, SAVE_NANOS);
         if (!rescueFiles.isDone()) {
-            LOG.error("CONSORT-H423 node={} closes before a rescue file is written", name());
+            LOG.error("CONSORT-H423 node={} closes before its state is saved", name());
         }
         modules.close();
         if (environment instanceof JvmEnvironment own) {

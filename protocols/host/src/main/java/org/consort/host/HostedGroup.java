@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.consort.Delivery;
 import org.consort.DirectMessage;
@@ -36,7 +37,6 @@ import org.consort.host.backup.LiveBackup;
 import org.consort.host.backup.StateRescue;
 import org.consort.host.context.GroupContext;
 import org.consort.host.context.GroupStatus;
-import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.RejoinBackoff;
 import org.consort.host.direct.DirectMessages;
 import org.consort.host.direct.GroupMessenger;
@@ -46,6 +46,8 @@ import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.models.GroupModels;
 import org.consort.host.network.CrossThreadHandler;
 import org.consort.host.network.TransportAddress;
+import org.consort.host.policy.End;
+import org.consort.host.policy.MemberEnd.Request;
 import org.consort.host.runtime.Callbacks;
 import org.consort.host.runtime.Environment;
 import org.consort.host.security.SecurityLevel;
@@ -95,8 +97,9 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
             new StackRequests(this::stateDetail, task -> callbacks().execute(task), this::future);
 
     private volatile HangDetector hangs;
-    private volatile boolean leaving;
+    private final AtomicReference<Request> request = new AtomicReference<>(Request.NONE);
     private volatile List<String> seeds;
+    private volatile CompletableFuture<Void> saved = CompletableFuture.completedFuture(null);
 
     /**
      * Creates a group that does nothing until {@link #begin}.
@@ -163,7 +166,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     }
 
     private void openMember(Collection<String> learned) {
-        if (leaving) {
+        if (request() != Request.NONE) {
             end("left before joining");
             return;
         }
@@ -206,7 +209,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         if (host.environment().mayBlock()) {
             checkForHang(begun, hangs);
         }
-        if (leaving) {
+        if (request() != Request.NONE) {
             begun.leave();
         } else {
             updates.endIfModuleMissing(begun.context());
@@ -263,9 +266,19 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
             return;
         }
         status.state(State.LEFT, why);
-        retained.discard();
+        if (request() == Request.SUSPEND) {
+            // Also waits for a log's first snapshot.
+            saved = retained.writeFile();
+        } else if (request() == Request.LEAVE) {
+            retained.discard();
+        }
+        retained.release();
         host.memory().close();
         whenLeft.accept(this);
+        var unused = saved.thenRun(() -> closeFiles(why));
+    }
+
+    private void closeFiles(String why) {
         // Another node with this name can open the files when the last one is written.
         host.executors().storage().execute(() -> {
             host.disk().close();
@@ -305,6 +318,16 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         CompletableFuture<Boolean> onlyHere = new CompletableFuture<>();
         of.context().execute(() -> onlyHere.complete(of.state().hasLastCopy()));
         return Blocking.join(onlyHere.completeOnTimeout(true, 1, TimeUnit.SECONDS));
+    }
+
+    @Override
+    public Request request() {
+        return request.get();
+    }
+
+    /** Completes when the state that this node has saved so far is on disk, or the failure is logged. */
+    CompletableFuture<Void> written() {
+        return CompletableFuture.allOf(saved, rescue.written());
     }
 
     @Override
@@ -545,7 +568,16 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     @Override
     public CompletableFuture<Void> leave() {
-        var unused = grace.begin().thenCompose(over -> stop(LocalMember::leave));
+        var unused = grace.begin().thenCompose(over -> stop(Request.LEAVE, LocalMember::leave));
+        return left.copy();
+    }
+
+    /** See {@link ConsortNode#suspend(Group)}. */
+    CompletableFuture<Void> suspend() {
+        var unused = grace.begin().thenRun(() -> {
+            var unusedLeft = stop(Request.SUSPEND, LocalMember::leave);
+            updates.endIfUnableToLeave();
+        });
         return left.copy();
     }
 
@@ -557,17 +589,17 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     /** See {@link ConsortNode#halt}. */
     CompletableFuture<Void> halt() {
-        return stop(member -> {
+        return stop(Request.LEAVE, member -> {
             member.context().requestLeave();
             member.context().finish(End.FAILED, "the node was halted");
         });
     }
 
-    private CompletableFuture<Void> stop(Consumer<LocalMember> how) {
+    private CompletableFuture<Void> stop(Request asked, Consumer<LocalMember> how) {
         if (left.isDone()) {
             return left.copy();
         }
-        leaving = true;
+        request.compareAndSet(Request.NONE, asked);
         LocalMember of = local;
         if (of != null) {
             of.context().execute(() -> how.accept(of));

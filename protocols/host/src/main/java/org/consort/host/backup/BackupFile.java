@@ -5,7 +5,6 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
@@ -13,18 +12,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import org.consort.Delivery;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.runtime.Disk;
 import org.consort.host.storage.SnapshotFile;
 import org.consort.host.transfer.StreamFraming;
-import org.consort.host.wire.ViewCodec;
+import org.consort.host.wire.TailCodec;
 import org.consort.internal.Digests;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
-import org.consort.spi.Slab;
-import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.UndeliveredTail;
 
 /**
@@ -62,7 +58,9 @@ public final class BackupFile {
         writePart(out, part -> part.write(group.getBytes(StandardCharsets.UTF_8)));
         writePart(out, snapshot);
         for (UndeliveredTail.Entry entry : tail) {
-            writePart(out, part -> part.write(encode(entry)));
+            writePart(
+                    out,
+                    part -> part.write(TailCodec.write(new ByteWriter(), entry).toBytes()));
         }
         writePart(out, part -> {});
         out.flush();
@@ -76,28 +74,6 @@ public final class BackupFile {
         OutputStream part = StreamFraming.to(out);
         content.writeTo(part);
         part.close();
-    }
-
-    private static byte[] encode(UndeliveredTail.Entry entry) {
-        ByteWriter out = new ByteWriter();
-        if (entry instanceof UndeliveredTail.Ordered ordered) {
-            Block block = ordered.block();
-            out.putFlag(false).putInt(block.origin()).putInt(block.entries()).putBytes(block.bytes());
-        } else if (entry instanceof UndeliveredTail.Entered entered) {
-            ViewCodec.write(out.putFlag(true), entered.view());
-        }
-        return out.toBytes();
-    }
-
-    private static UndeliveredTail.Entry decode(ByteReader in) {
-        if (in.getFlag()) {
-            return new UndeliveredTail.Entered(ViewCodec.readView(in));
-        }
-        int origin = in.getOrdinal();
-        int entries = in.getInt(1, Block.LIMIT_ENTRIES);
-        byte[] bytes = in.getBytes(Block.LIMIT_BYTES);
-        return new UndeliveredTail.Ordered(
-                new Block(origin, Delivery.ATOMIC, entries, Slab.of(ByteBuffer.wrap(bytes)), 0, bytes.length));
     }
 
     /**
@@ -120,7 +96,7 @@ public final class BackupFile {
             StreamFraming.skip(state);
             List<UndeliveredTail.Entry> tail = new ArrayList<>();
             for (byte[] part = readPart(in); part.length > 0; part = readPart(in)) {
-                tail.add(decode(ByteReader.of(part)));
+                tail.add(TailCodec.read(ByteReader.of(part)));
             }
             return new SavedState(group, snapshot, head, tail, Long.MAX_VALUE);
         } catch (MalformedException e) {

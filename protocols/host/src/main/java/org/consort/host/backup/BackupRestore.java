@@ -8,6 +8,7 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.membership.Membership;
 import org.consort.host.models.MemberModels;
+import org.consort.host.policy.End;
 import org.consort.host.state.GroupState;
 import org.consort.host.storage.LogFiles;
 import org.slf4j.Logger;
@@ -94,6 +95,6 @@ public final class BackupRestore {
     private void fail(String why) {
         String text = "the file '" + LogFiles.BACKUP + "' in " + context.disk().where() + " can't be restored: " + why;
         LOG.error("CONSORT-H421 group={} {}", context.name(), text);
-        context.finish(MemberContext.End.FAILED, text);
+        context.finish(End.FAILED, text);
     }
 }

@@ -167,8 +167,6 @@ public final class StateRescue {
 
     /** The file appears only when it is complete, and never replaces another one. */
     private Path write(GroupSnapshot.Head head, Map<String, Spool> models) throws IOException {
-        Map<String, Snapshot> parts = new TreeMap<>();
-        models.forEach((name, spool) -> parts.put(name, out -> spool.open().transferTo(out)));
         Path directory = host.environment().dataDirectory().path();
         String name = "rescue-" + group + "-" + Long.toHexString(head.view().line()) + "-" + head.lastIndex();
         Path file = directory.resolve(name + ".backup");
@@ -180,7 +178,10 @@ public final class StateRescue {
         try (Disk folder = new JvmDisk(directory)) {
             try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
                 BackupFile.write(
-                        group, GroupSnapshot.of(head, parts)::writeTo, List.of(), Channels.newOutputStream(channel));
+                        group,
+                        GroupSnapshot.ofSpools(head, models)::writeTo,
+                        List.of(),
+                        Channels.newOutputStream(channel));
                 channel.force(true);
             }
             Files.move(partial, file);

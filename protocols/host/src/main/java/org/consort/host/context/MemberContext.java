@@ -15,6 +15,7 @@ import org.consort.host.modules.GroupModules;
 import org.consort.host.modules.ProtocolGuard;
 import org.consort.host.network.MemberExecutor;
 import org.consort.host.network.NetworkPath;
+import org.consort.host.policy.End;
 import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.Environment;
 import org.consort.host.security.GroupSecurity;
@@ -38,26 +39,6 @@ public final class MemberContext {
         MEMBER,
         /** The member has ended. */
         OVER
-    }
-
-    /** How a member ended. */
-    public enum End {
-        /** The user asked to leave. */
-        LEFT,
-        /** A view was formed without it. */
-        EXCLUDED,
-        /** It yielded to another line. */
-        DIVERGED,
-        /** It could not become a member with this incarnation. */
-        RENEWED,
-        /** Its state can't be trusted, or it blocks the other members. */
-        FAILED,
-        /** Its protocol threw an exception, or hangs. Its state is intact. */
-        PROTOCOL_FAILED,
-        /** A model ejected it, so that it starts again with the group's state. */
-        EJECTED,
-        /** The group runs on another transport. */
-        MOVED
     }
 
     /** Requests that any part may make, and that concern the member as a whole. */

@@ -7,12 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.host.context.MemberContext;
-import org.consort.host.context.MemberContext.End;
 import org.consort.host.log.Reassembler.Partial;
+import org.consort.host.policy.End;
+import org.consort.host.transfer.Spool;
 import org.consort.host.transfer.StreamFraming;
 import org.consort.host.wire.ViewCodec;
 import org.consort.spi.ByteReader;
@@ -91,6 +93,13 @@ public final class GroupSnapshot {
         return snapshot;
     }
 
+    /** Like {@link #of}, for states that were written already. The spools stay open. */
+    public static GroupSnapshot ofSpools(Head head, Map<String, Spool> models) {
+        Map<String, Snapshot> parts = new TreeMap<>();
+        models.forEach((name, spool) -> parts.put(name, out -> spool.open().transferTo(out)));
+        return of(head, parts);
+    }
+
     /** Releases the snapshot, whether it was written or not. */
     public void discard() {
         if (!discarded) {
@@ -102,7 +111,7 @@ public final class GroupSnapshot {
     /** Writes the snapshot. Transfer executor. */
     public void writeTo(OutputStream out) throws IOException {
         try {
-            part(out, head());
+            StreamFraming.write(out, head());
             for (Partial partial : head.partials()) {
                 try (OutputStream part = StreamFraming.to(out)) {
                     part.write(partial.bytes(), 0, partial.received());
@@ -128,12 +137,6 @@ public final class GroupSnapshot {
         head.partials().forEach(p -> out.putInt(p.ordinal()).putInt(p.whole()).putInt(p.received()));
         ViewCodec.texts(out, models.stream().map(Part::name).toList());
         return out.toBytes();
-    }
-
-    private static void part(OutputStream out, byte[] bytes) throws IOException {
-        try (OutputStream part = StreamFraming.to(out)) {
-            part.write(bytes);
-        }
     }
 
     /**

@@ -3,6 +3,7 @@ package org.consort.host.log;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -11,9 +12,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.consort.host.runtime.DataDirectory;
 import org.consort.host.transfer.ChunkSender;
 import org.consort.host.transfer.Spool;
+import org.consort.host.transfer.StreamFraming;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.model.Snapshot;
 
 /**
@@ -44,7 +49,6 @@ public final class LocalSnapshot {
     /** The models whose bundles were missing. Their spools lack what these have buffered. Guarded by this object. */
     private final Map<String, ModelStandIn> standIns = new LinkedHashMap<>();
 
-    private List<String> enabledNames = List.of();
     private long memoryBytesEach;
     private int users = 1;
     private volatile boolean isConsumed;
@@ -72,7 +76,6 @@ public final class LocalSnapshot {
     /** Takes the models' states as they are now. Group's thread. */
     public synchronized void take(StateMachineLookup models) {
         List<StateMachineLookup.Model> enabled = models.enabled(VersionLevels.of(head));
-        enabledNames = enabled.stream().map(StateMachineLookup.Model::name).toList();
         memoryBytesEach = MEMORY_BYTES / Math.max(1, enabled.size());
         for (StateMachineLookup.Model model : enabled) {
             if (model.machine() instanceof ModelStandIn standIn) {
@@ -110,8 +113,8 @@ public final class LocalSnapshot {
 
     /** The models that {@link #spooled} lacks, or has only from before their bundles went missing. Transfer executor. */
     public synchronized List<String> incompleteModels() {
-        return enabledNames.stream()
-                .filter(name -> standIns.containsKey(name) || !spools.containsKey(name))
+        return Stream.concat(standIns.keySet().stream(), names.stream().filter(name -> !spools.containsKey(name)))
+                .distinct()
                 .toList();
     }
 
@@ -195,6 +198,41 @@ public final class LocalSnapshot {
     /** The states of the models that could be written, by name. Transfer executor, after {@link #spool}. */
     public Map<String, Spool> spooled() {
         return Map.copyOf(spools);
+    }
+
+    /** Writes the whole state. Transfer executor, after {@link #spool}. */
+    public void writeTo(OutputStream out) throws IOException {
+        if (spools.size() != names.size()) {
+            throw new IOException("a model could not write its state");
+        }
+        ByteWriter buffered = new ByteWriter().putInt(standIns.size());
+        standIns.forEach((name, standIn) -> standIn.write(buffered.putText(name)));
+        StreamFraming.write(out, buffered.toBytes());
+        GroupSnapshot.ofSpools(head, spools).writeTo(out);
+    }
+
+    /** Reads what {@link #writeTo} has written. The result is {@linkplain #spool spooled}. May block. */
+    public static LocalSnapshot read(InputStream in, Executor transfer, DataDirectory directory, long fallbackBytes)
+            throws IOException {
+        ByteReader buffered = ByteReader.of(StreamFraming.from(in).readAllBytes());
+        Map<String, Spool> spools = new HashMap<>();
+        try {
+            GroupSnapshot.Head head = GroupSnapshot.read(in, (model, state) -> {
+                Spool into = new Spool(directory, MEMORY_BYTES, fallbackBytes);
+                spools.put(model, into);
+                state.transferTo(into);
+            });
+            LocalSnapshot read = new LocalSnapshot(head, transfer, directory, fallbackBytes, (same, never) -> {});
+            for (int left = buffered.getInt(); left > 0; left--) {
+                read.standIns.put(buffered.getText(), ModelStandIn.read(buffered));
+            }
+            read.spools.putAll(spools);
+            read.names.addAll(spools.keySet());
+            return read;
+        } catch (IOException | RuntimeException e) {
+            spools.values().forEach(ChunkSender::discard);
+            throw e;
+        }
     }
 
     /** Adds a user, which has to {@link #close} this snapshot too. */

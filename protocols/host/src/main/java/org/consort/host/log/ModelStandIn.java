@@ -1,12 +1,20 @@
 package org.consort.host.log;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.consort.Member;
 import org.consort.View;
 import org.consort.host.runtime.InvariantViolation;
+import org.consort.host.wire.ViewCodec;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.Slab;
 import org.consort.spi.model.Entry;
 import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachine;
@@ -18,20 +26,23 @@ import org.consort.spi.protocol.Tally;
  */
 public final class ModelStandIn implements StateMachine {
 
-    private static final long LIMIT_BYTES = 1L << 24;
-    private static final int EVENT_BYTES = 128;
+    private static final int LIMIT_BYTES = 1 << 24;
+    private static final int EVENT_BYTES = 64;
 
     /** An event for the machine, from the log or from another member. */
-    private interface Event {
-        void to(StateMachine machine, ModelVersion version);
+    private enum Event {
+        APPLY,
+        RECEIVE,
+        VIEW,
+        LEVEL,
+        TALLY
     }
 
     private final Optional<Snapshot> saved;
     private final Runnable overflow;
-    private final List<Event> events = new ArrayList<>();
+    private final List<byte[]> events = new ArrayList<>();
     private long bytes;
     private boolean full;
-    private int replayedLevel;
 
     /**
      * @param saved the state before the first event; empty if the model has not started
@@ -42,59 +53,116 @@ public final class ModelStandIn implements StateMachine {
         this.overflow = overflow;
     }
 
-    private void keep(long size, Event event) {
-        bytes += size + EVENT_BYTES;
+    private static ByteWriter begin(Event event) {
+        return new ByteWriter().putByte(event.ordinal());
+    }
+
+    private void keep(ByteWriter event) {
+        byte[] encoded = event.toBytes();
+        bytes += encoded.length + EVENT_BYTES;
         if (bytes <= LIMIT_BYTES) {
-            events.add(event);
+            events.add(encoded);
         } else if (!full) {
             full = true;
             overflow.run();
         }
     }
 
+    private void keep(Event event, Entry entry) {
+        keep(begin(event)
+                .putInt(entry.ordinal())
+                .putId(entry.sender())
+                .putFlag(entry.isLocal())
+                .putLong(entry.epoch())
+                .putLong(entry.index())
+                .putBytes(entry.payload()));
+    }
+
+    private static Entry readEntry(ByteReader in) {
+        LogEntry entry = new LogEntry();
+        entry.from(new Member(in.getInt(), in.getId(), Map.of(), Map.of()), in.getFlag(), in.getLong());
+        long index = in.getLong();
+        byte[] payload = in.getBytes(LIMIT_BYTES);
+        return entry.at(index, Slab.of(ByteBuffer.wrap(payload)), 0, payload.length);
+    }
+
     @Override
     public ByteBuffer apply(Entry entry) {
         long index = entry.index();
         InvariantViolation.check(!entry.isLocal(), "this member's entry %d of %d arrived late", index, index);
-        LogEntry copy = LogEntry.copyOf(entry);
-        keep(entry.length(), (machine, version) -> {
-            if (version.allows(replayedLevel, copy)) {
-                machine.apply(copy);
-            }
-        });
+        keep(Event.APPLY, entry);
         return NOTHING;
     }
 
     @Override
     public void receive(Entry entry) {
-        LogEntry copy = LogEntry.copyOf(entry);
-        keep(entry.length(), (machine, version) -> machine.receive(copy));
+        keep(Event.RECEIVE, entry);
     }
 
     @Override
     public void viewChanged(View view) {
-        keep((long) EVENT_BYTES * view.size(), (machine, version) -> machine.viewChanged(view));
+        ByteWriter out = begin(Event.VIEW);
+        ViewCodec.write(out, view);
+        keep(out);
     }
 
     @Override
     public void levelChanged(int level) {
-        keep(0, (machine, version) -> {
-            replayedLevel = level;
-            machine.levelChanged(level);
-        });
+        keep(begin(Event.LEVEL).putInt(level));
     }
 
     @Override
     public void tallied(Tally tally, long index) {
-        long size = tally.answers().values().stream()
-                .mapToLong(ByteBuffer::remaining)
-                .sum();
-        keep(size, (machine, version) -> machine.tallied(tally, index));
+        ByteWriter out = begin(Event.TALLY)
+                .putLong(tally.voteId())
+                .putInt(tally.answers().size());
+        tally.answers().forEach((ordinal, answer) -> out.putInt(ordinal).putBytes(answer.duplicate()));
+        keep(out.putLong(index));
+    }
+
+    private static Tally readTally(ByteReader in) {
+        long voteId = in.getLong();
+        Map<Integer, ByteBuffer> answers = new HashMap<>();
+        for (int left = in.getInt(); left > 0; left--) {
+            answers.put(in.getInt(), ByteBuffer.wrap(in.getBytes(LIMIT_BYTES)).asReadOnlyBuffer());
+        }
+        return new Tally(voteId, answers);
     }
 
     /** Passes everything that was buffered to the machine, in order. */
     public void replay(StateMachine machine, ModelVersion version) {
-        events.forEach(event -> event.to(machine, version));
+        int level = 0;
+        for (byte[] event : events) {
+            ByteReader in = ByteReader.of(event);
+            switch (in.getEnum(Event.values())) {
+                case APPLY -> {
+                    Entry entry = readEntry(in);
+                    if (version.allows(level, entry)) {
+                        machine.apply(entry);
+                    }
+                }
+                case RECEIVE -> machine.receive(readEntry(in));
+                case VIEW -> machine.viewChanged(ViewCodec.readView(in));
+                case LEVEL -> {
+                    level = in.getInt();
+                    machine.levelChanged(level);
+                }
+                case TALLY -> machine.tallied(readTally(in), in.getLong());
+            }
+        }
+    }
+
+    /** Appends what was buffered, without the {@linkplain #saved saved state}. */
+    void write(ByteWriter out) {
+        out.putInt(events.size());
+        events.forEach(out::putBytes);
+    }
+
+    /** Reads a stand-in that can only {@link #replay}. */
+    static ModelStandIn read(ByteReader in) {
+        ModelStandIn read = new ModelStandIn(Optional.empty(), () -> {});
+        read.events.addAll(in.getList(LIMIT_BYTES, each -> each.getBytes(LIMIT_BYTES)));
+        return read;
     }
 
     /** The state to which {@link #replay} applies. Writing it fails if events were lost. */
@@ -122,7 +190,7 @@ public final class ModelStandIn implements StateMachine {
     }
 
     @Override
-    public void restore(java.io.InputStream in) {
+    public void restore(InputStream in) {
         throw new IllegalStateException("a model that is being replaced can't restore a snapshot");
     }
 }

@@ -1,9 +1,11 @@
 package org.consort.host.member;
 
+import java.util.function.Supplier;
 import org.consort.Outcome.Reason;
 import org.consort.host.context.MemberContext;
-import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.policy.End;
+import org.consort.host.policy.MemberEnd;
 import org.consort.host.state.GroupState;
 import org.consort.host.submission.SubmissionQueue;
 import org.slf4j.Logger;
@@ -21,10 +23,13 @@ final class GracefulLeave {
     private final GroupState state;
     private final SubmissionQueue submissions;
 
+    private final Supplier<MemberEnd.Request> request;
     private long drainUntilNanos;
     private long leaveUntilNanos;
 
-    GracefulLeave(MemberContext context, GroupState state, SubmissionQueue submissions) {
+    GracefulLeave(
+            MemberContext context, GroupState state, SubmissionQueue submissions, Supplier<MemberEnd.Request> request) {
+        this.request = request;
         this.context = context;
         this.state = state;
         this.submissions = submissions;
@@ -57,7 +62,7 @@ final class GracefulLeave {
             context.finish(End.LEFT, "left without an answer from the others within leave.timeout.ms");
         } else if (submissions.isIdle() || nowNanos >= drainUntilNanos) {
             if (state.view().size() == 1) {
-                if (state.hasLastCopy()) {
+                if (state.hasLastCopy() && request.get() == MemberEnd.Request.LEAVE) {
                     LOG.warn(
                             "CONSORT-H709 group={} ends with this node, which had the only copy of its state,"
                                     + " in memory",

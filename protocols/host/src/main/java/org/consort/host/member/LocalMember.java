@@ -35,7 +35,6 @@ import org.consort.host.context.GroupContext;
 import org.consort.host.context.GroupStatus.ProtocolFailure;
 import org.consort.host.context.HostSettings;
 import org.consort.host.context.MemberContext;
-import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.direct.DirectMessages;
 import org.consort.host.discovery.GroupSearch;
@@ -73,6 +72,8 @@ import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
 import org.consort.host.peers.ResponseTimeout;
 import org.consort.host.peers.SilenceDetector;
+import org.consort.host.policy.End;
+import org.consort.host.policy.MemberEnd;
 import org.consort.host.recovery.GroupRecovery;
 import org.consort.host.recovery.RemainingCopies;
 import org.consort.host.recovery.Replicas;
@@ -140,6 +141,9 @@ public final class LocalMember {
 
         /** The receivers of direct messages, by subject. */
         Map<String, Consumer<DirectMessage>> receivers();
+
+        /** What the user has asked for. */
+        MemberEnd.Request request();
 
         /** The configured seeds. */
         List<String> seeds();
@@ -296,7 +300,7 @@ public final class LocalMember {
         cleanup = new EpochCleanup(context, epochs, peers, paths, storage, protocolUpdate);
 
         // Leaving, reporting, and what drives all of the above.
-        leave = new GracefulLeave(context, state, submissions);
+        leave = new GracefulLeave(context, state, submissions, owner::request);
         ejection = new Ejection(context, state, peers, submissions, sponsor, votes);
         ResponseTimeout response = new ResponseTimeout(timing.responseNanos(), timing.suspicionNanos());
         statistics = new MemberStatistics(context, state, peers, sender, detector, silence, response, epochs);
@@ -528,16 +532,12 @@ public final class LocalMember {
         boolean restoring = joiner.isRestoring();
         List<String> addresses = new ArrayList<>(peers.addresses());
         addresses.addAll(end == End.MOVED ? search.addresses() : List.of());
-        boolean needsRescue = needsRescue(end);
-        retainState(end);
+        settleState(end);
         // On another thread, it can't be sure: the group's thread may enter a view at this moment.
         if (context.phase() == Phase.JOINING
                 && !recovery.hasLog()
                 && context.executor().isCurrent()) {
             crashReports.announceGivingUp();
-        }
-        if (needsRescue) {
-            closingSteps.add(() -> owner.rescue().saveFailed(state));
         }
         boolean hasLeft = context.phase() == Phase.MEMBER && announceEnd(end, why);
         context.enter(Phase.OVER);
@@ -558,25 +558,11 @@ public final class LocalMember {
                 storage::close,
                 protocolUpdate::close,
                 transportUpdate::close,
-                () -> crashReports.close(hasLeft),
+                () -> crashReports.close(hasLeft, owner.request() == MemberEnd.Request.SUSPEND),
                 paths::close,
                 // The machines of the next incarnation are created when nothing works on these any more.
                 restoring ? () -> context.executors().transfer().execute(last) : last);
         runClosingSteps();
-    }
-
-    /** A member that a model ejects retains nothing. If members are missing, its side may yet lose, and have no other copy. */
-    private boolean needsRescue(End end) {
-        boolean isEjectedApart = end == End.EJECTED
-                && isEjectedByModel()
-                && !state.missing().names().isEmpty();
-        return (end == End.FAILED && context.isStaying() || isEjectedApart)
-                && !state.isDurable()
-                && state.lineage().entries() > 0;
-    }
-
-    private boolean isEjectedByModel() {
-        return context.isEjected() && context.distrusted().get();
     }
 
     /** Neither an exception nor a hang in one step keeps the others from running. */
@@ -594,36 +580,55 @@ public final class LocalMember {
         }
     }
 
-    /** Decides what the next incarnation may do with the state that this node has. */
-    private void retainState(End end) {
-        if (applier.isApplying()
-                && state.machines().missingModel().isPresent()
-                && state.retained().isResumed()) {
+    /** Does with the state what {@link MemberEnd#fate} says. */
+    private void settleState(End end) {
+        RetainedState retained = state.retained();
+        if (applier.isApplying() && state.machines().missingModel().isPresent() && retained.isResumed()) {
             // The machines have taken it over, and have stopped in the middle of a block.
-            state.retained().discard();
+            retained.discard();
         }
-        // The host also ejects members, for example if a model is missing. That may happen to all at once, and their
-        // state is sound.
-        boolean isEjectedByModel = isEjectedByModel();
-        if (end == End.DIVERGED || end == End.EJECTED) {
-            context.distrusted().set(true);
+        boolean isMember = context.phase() == Phase.MEMBER;
+        MemberEnd facts = new MemberEnd(
+                end == End.LEFT && applier.isApplying() ? End.FAILED : end,
+                owner.request(),
+                context.isEjected() && context.distrusted().get(),
+                state.excluded().isPresent()
+                        && !state.isAlone()
+                        && state.missing().names().isEmpty());
+        switch (facts.fate()) {
+            case KEEP -> keep(isMember);
+            case KEEP_FOR_FULL_TRANSFER -> {
+                context.distrusted().set(true);
+                keep(isMember);
+                retained.requireFullTransfer();
+            }
+            case RESCUE -> rescue(end, isMember);
+            case DROP -> {}
         }
-        if (end != End.LEFT && end != End.FAILED) {
-            state.retained().retainAgain(state);
-        } else if (end == End.FAILED && !context.isLeaveRequested()) {
-            state.retained().abandonIfUnused();
-        }
-        if (context.phase() == Phase.MEMBER
-                && !isEjectedByModel
-                && (end == End.RENEWED || end == End.EXCLUDED || end == End.EJECTED || end == End.PROTOCOL_FAILED)) {
+    }
+
+    private void keep(boolean isMember) {
+        state.retained().retainAgain(state);
+        if (isMember) {
             state.retained().retainAsFallback(state, protocolFailure.isPresent());
         }
-        if (end == End.DIVERGED) {
-            context.counters().add(Count.DIVERGENCES);
-            state.retained().save();
+    }
+
+    private void rescue(End end, boolean isMember) {
+        RetainedState retained = state.retained();
+        if (retained.index() > 0 && !retained.isResumed()) {
+            retained.save();
+        } else if ((isMember || retained.index() > 0)
+                && !state.isDurable()
+                && state.lineage().entries() > 0) {
+            closingSteps.add(() -> owner.rescue().saveFailed(state));
         }
-        if (end == End.DIVERGED || end == End.EJECTED) {
-            state.retained().requireFullTransfer();
+        if (end == End.DIVERGED) {
+            // The other side may fail before this node has its state.
+            context.counters().add(Count.DIVERGENCES);
+            retained.requireFullTransfer();
+        } else {
+            retained.release();
         }
     }
 

@@ -17,13 +17,13 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.context.GroupContext;
 import org.consort.host.context.MemberContext;
-import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.context.MembershipListener;
 import org.consort.host.epochs.Epochs;
 import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
+import org.consort.host.policy.End;
 import org.consort.host.runtime.CrashReporter;
 import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.DiskInUseException;
@@ -628,12 +628,16 @@ public final class CrashReports implements MembershipListener {
      * This member has ended.
      *
      * @param left whether the others have agreed on a view without it, or there are none. If not, they may wait for its report
+     * @param isSuspended whether this node is about to return. The others may then have closed their ports for the same reason, and still have the state
      */
-    public void close(boolean left) {
+    public void close(boolean left, boolean isSuspended) {
         // The others have the group's state. If this node returns, it must hear from them before it founds the group.
         Optional<LastView> remembered = left && !state.otherNames().isEmpty()
-                ? end.map(
-                        last -> new LastView(last, List.copyOf(state.otherNames()), addressesOfOthers(), leftBehind()))
+                ? end.map(last -> new LastView(
+                        last,
+                        List.copyOf(state.otherNames()),
+                        addressesOfOthers(),
+                        isSuspended ? Map.of() : leftBehind()))
                 : Optional.empty();
         // The others may not have heard that this member has left, and would wait for it.
         boolean isAlone = left && state.view().size() == 1;

@@ -79,7 +79,7 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     void deleted() {
         orphanUntilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(ORPHAN_SECONDS);
         joined().filter(NodeComponent::holdsState)
-                .ifPresentOrElse(group -> node.orphans.put(group.name(), this), this::close);
+                .ifPresentOrElse(group -> node.orphans.put(group.name(), this), this::drop);
         retry();
     }
 
@@ -89,7 +89,7 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
                 throw new PostponedException(
                         "a replacement, because it was deleted. Otherwise, the node leaves the group");
             }
-            close();
+            drop();
             return Optional.empty();
         }
         edits.ifPresent(known -> known.received(next, configuration.isFromFile(), configuration.isInFile()));
@@ -348,6 +348,10 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     }
 
     private void leave(String why) {
+        leave(why, !node.isStopping());
+    }
+
+    private void leave(String why, boolean keepsState) {
         Optional<GroupServices> leaving;
         synchronized (this) {
             leaving = services;
@@ -356,13 +360,14 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         leaving.ifPresent(joined -> {
             LOG.info("group={} leaves {}", joined.group.name(), why);
             joined.close();
-            leaveAndWait(joined.group);
+            leaveAndWait(joined.group, keepsState);
         });
     }
 
-    private static void leaveAndWait(Group group) {
+    private static void leaveAndWait(Group group, boolean keepsState) {
         try {
-            Blocking.get(group.leave(), ConsortNode.leaveLimitNanos(group), TimeUnit.NANOSECONDS);
+            long limitNanos = ConsortNode.leaveLimitNanos(group) + (keepsState ? ConsortNode.SAVE_NANOS : 0);
+            Blocking.get(keepsState ? ConsortNode.suspend(group) : group.leave(), limitNanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
@@ -370,11 +375,20 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         }
     }
 
-    /** Leaves the group. */
+    /** Leaves the group, because a bundle or the container stops. */
     void close() {
+        close("because its node is stopping", !node.isStopping());
+    }
+
+    /** Leaves the group, and forgets a state in memory. */
+    void drop() {
+        close("because its configuration was deleted", false);
+    }
+
+    private void close(String why, boolean keepsState) {
         configuration.close();
         node.modules().unwatch(this);
         joined().ifPresent(this::follow);
-        leave("because its configuration or its node is gone");
+        leave(why, keepsState);
     }
 }

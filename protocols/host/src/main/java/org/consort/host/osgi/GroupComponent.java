@@ -37,7 +37,7 @@ public final class GroupComponent {
         group.update(properties);
     }
 
-    /** Leaves the group. */
+    /** Leaves the group. Its state is kept, unless the configuration was deleted. */
     @Deactivate
     public void deactivate(int reason) {
         if (reason == DEACTIVATION_REASON_CONFIGURATION_DELETED) {

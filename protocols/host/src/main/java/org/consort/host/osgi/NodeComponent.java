@@ -144,14 +144,18 @@ public final class NodeComponent {
                 new Hashtable<>(Map.of("name", node.name()))));
     }
 
-    /** Leaves all groups. */
+    /** Leaves all groups. Their state is kept, unless the whole container stops. */
     @Deactivate
     public void close() {
         orphans.keySet()
-                .forEach(name -> Optional.ofNullable(orphans.remove(name)).ifPresent(ConfiguredGroup::close));
+                .forEach(name -> Optional.ofNullable(orphans.remove(name)).ifPresent(ConfiguredGroup::drop));
         node.groups().forEach(clients::leaving);
         service.ifPresent(ServiceRegistration::unregister);
         bundles.removeFrameworkListener(whenStarted);
-        node.close();
+        if (isStopping()) {
+            node.close();
+        } else {
+            node.suspend();
+        }
     }
 }

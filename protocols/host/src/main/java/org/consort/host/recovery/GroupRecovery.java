@@ -17,7 +17,6 @@ import org.consort.View;
 import org.consort.host.context.Conditions;
 import org.consort.host.context.ForceAdvice;
 import org.consort.host.context.MemberContext;
-import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.context.MembershipListener;
 import org.consort.host.context.MembershipListener.Arrival;
@@ -31,6 +30,7 @@ import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.models.MemberModels;
 import org.consort.host.modules.ProtocolStandIn;
 import org.consort.host.modules.ResolvedStack;
+import org.consort.host.policy.End;
 import org.consort.host.state.GroupState;
 import org.consort.host.state.RetainedState;
 import org.consort.host.storage.EpochLog;
@@ -132,7 +132,8 @@ public final class GroupRecovery implements MembershipListener {
 
     private void read() {
         readDueNanos = Long.MAX_VALUE;
-        new LogReader(context, storage).read(found -> found.ifPresentOrElse(this::restore, () -> isReading = false));
+        new LogReader(context, storage, state.retained())
+                .read(found -> found.ifPresentOrElse(this::restore, () -> isReading = false));
     }
 
     // ---- 2. restore
@@ -563,7 +564,7 @@ public final class GroupRecovery implements MembershipListener {
 
     /** Ends this member, after {@link #suspendLog}. */
     public void abandonLog() {
-        new LogReader(context, storage).refuseAbandoned();
+        new LogReader(context, storage, state.retained()).refuseAbandoned();
     }
 
     // ---- how far the restart has come

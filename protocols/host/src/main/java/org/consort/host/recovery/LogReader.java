@@ -5,9 +5,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.consort.host.context.MemberContext;
-import org.consort.host.context.MemberContext.End;
 import org.consort.host.log.GroupSnapshot;
+import org.consort.host.policy.End;
 import org.consort.host.runtime.DiskInUseException;
+import org.consort.host.state.RetainedState;
 import org.consort.host.storage.CorruptLogException;
 import org.consort.host.storage.EpochLogFiles;
 import org.consort.host.storage.LogFiles;
@@ -29,8 +30,10 @@ final class LogReader {
 
     private final MemberContext context;
     private final LogStorage storage;
+    private final RetainedState retained;
 
-    LogReader(MemberContext context, LogStorage storage) {
+    LogReader(MemberContext context, LogStorage storage, RetainedState retained) {
+        this.retained = retained;
         this.context = context;
         this.storage = storage;
     }
@@ -50,7 +53,14 @@ final class LogReader {
             }
             disk.ifPresent(context::useDisk);
             context.notes().hasBackup(storage.disk().names().contains(LogFiles.BACKUP));
-            context.execute(() -> then.accept(found));
+            Runnable adopt = retained.readFile();
+            context.execute(() -> {
+                adopt.run();
+                if (context.notes().hasBackup() || found.isPresent()) {
+                    retained.abandonFile();
+                }
+                then.accept(found);
+            });
         } catch (DiskInUseException e) {
             LOG.warn("CONSORT-H407 group={} member={} waits: {}", context.name(), context.self(), e.getMessage());
             context.execute(() -> context.explain(String.valueOf(e.getMessage())));

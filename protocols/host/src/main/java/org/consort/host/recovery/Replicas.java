@@ -21,6 +21,7 @@ import org.consort.host.membership.PeerLinks;
 import org.consort.host.membership.PeerSummary;
 import org.consort.host.models.MemberModels;
 import org.consort.host.network.NetworkPath;
+import org.consort.host.policy.End;
 import org.consort.host.state.GroupState;
 import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.LogAnnouncement;
@@ -152,7 +153,7 @@ public final class Replicas {
         if (isDuplicate(contact, nowNanos)) {
             // Otherwise this process would cast the other one's vote as soon as some node loses sight of that.
             log(contact.conflict().why());
-            context.finish(MemberContext.End.FAILED, contact.conflict().why());
+            context.finish(End.FAILED, contact.conflict().why());
             return;
         }
         if (isNew && !peers.isGone(from)) {

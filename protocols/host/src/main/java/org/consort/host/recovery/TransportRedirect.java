@@ -2,8 +2,8 @@ package org.consort.host.recovery;
 
 import java.util.function.BooleanSupplier;
 import org.consort.host.context.MemberContext;
-import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.policy.End;
 import org.consort.host.state.GroupState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

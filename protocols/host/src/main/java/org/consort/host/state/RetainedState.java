@@ -15,9 +15,18 @@ import org.consort.host.log.GroupSnapshot;
 import org.consort.host.log.Lineage;
 import org.consort.host.log.LocalSnapshot;
 import org.consort.host.log.StateMachineLookup;
+import org.consort.host.runtime.DataDirectory;
+import org.consort.host.runtime.Disk;
+import org.consort.host.storage.LogFiles;
+import org.consort.host.storage.SnapshotFile;
+import org.consort.host.transfer.StreamFraming;
 import org.consort.host.wire.LogPosition;
 import org.consort.host.wire.StateCopy;
 import org.consort.host.wire.StateCopy.Kind;
+import org.consort.host.wire.TailCodec;
+import org.consort.host.wire.ViewCodec;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.MemoryShare;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +37,8 @@ import org.slf4j.LoggerFactory;
  * The state that this node had as a member, from when it starts to rejoin until it is a member. If no node is left that
  * is in the group, the one that has retained most continues with it. See {@code docs/internals/adr/0041-retained-state.md}.
  * It is also the state from which the node continues if a member sends it the entries that it has missed ({@code
- * docs/internals/adr/0047-incremental-rejoin.md}). A node with a log on disk keeps a copy so that it need not read its snapshot again.
+ * docs/internals/adr/0047-incremental-rejoin.md}). A node with a log on disk keeps a copy so that it need not read its snapshot again. While the code of a node is restarted, the state
+ * waits in the file {@link LogFiles#RETAINED}.
  *
  * <p>Group's thread; the state itself is written and read on the transfer executor.
  */
@@ -64,8 +74,14 @@ public final class RetainedState {
     /** Whether the copy is of a durable group whose protocol may be unable to read the log. */
     private volatile boolean isSpare;
 
+    /** Whether the group has ordered no entry of a user. */
+    private boolean isEmpty;
+
     /** Whether the copy is in a rescue file. */
     private boolean isRescued;
+
+    /** Whether this state, or an earlier one of this node, is in the file. */
+    private volatile boolean isOnDisk;
 
     /** @param rescue writes a copy to a file */
     public RetainedState(GroupContext host, Consumer<LocalSnapshot> rescue) {
@@ -178,23 +194,28 @@ public final class RetainedState {
         number = of.view().number();
         digest = of.lineage().digestAt(number);
         next = nextLine;
+        isEmpty = of.lineage().entries() == 0;
         others = Set.copyOf(of.otherNames());
     }
 
     private void take(GroupState of, boolean asSpare) {
         close();
         isSpare = asSpare;
-        LocalSnapshot taken = new LocalSnapshot(
-                of.head(),
-                host.executors().transfer(),
-                host.environment().dataDirectory().unrestricted(),
-                MemoryShare.STATE.of(host.environment().heapBytes()),
-                this::failed);
+        LocalSnapshot taken =
+                new LocalSnapshot(of.head(), host.executors().transfer(), directory(), fallbackBytes(), this::failed);
         copy = taken;
         isRescued = false;
         position = of.isComplete() ? of.position() : LogPosition.NONE;
         distrusted = of.distrusted();
         taken.take(of.machines());
+    }
+
+    private DataDirectory directory() {
+        return host.environment().dataDirectory().unrestricted();
+    }
+
+    private long fallbackBytes() {
+        return MemoryShare.STATE.of(host.environment().heapBytes());
     }
 
     private void failed(@Nullable LocalSnapshot lost, Throwable why) {
@@ -302,6 +323,107 @@ public final class RetainedState {
         }
     }
 
+    // ---- while the node is suspended
+
+    /** Writes the state, if there is one, for the next node with this disk. The future completes on the transfer executor, also if that fails. */
+    public CompletableFuture<Void> writeFile() {
+        LocalSnapshot from = copy;
+        if (from == null || index == 0 || isEmpty) {
+            return CompletableFuture.runAsync(() -> {}, host.executors().transfer());
+        }
+        from.spool();
+        ByteWriter notes = new ByteWriter().putLong(rank).putLong(digest).putLong(next);
+        ViewCodec.texts(notes, List.copyOf(new TreeSet<>(others)));
+        notes.putInt(tail.progress().size());
+        tail.progress().forEach(notes::putLong);
+        notes.putInt(tail.entries().size());
+        tail.entries().forEach(entry -> TailCodec.write(notes, entry));
+        return CompletableFuture.runAsync(
+                () -> write(notes.toBytes(), from), host.executors().transfer());
+    }
+
+    private void write(byte[] notes, LocalSnapshot from) {
+        String group = host.requestedSettings().name();
+        String unfinished = LogFiles.RETAINED + ".new";
+        Disk disk = host.disk();
+        try {
+            SnapshotFile.write(disk, unfinished, out -> {
+                StreamFraming.write(out, notes);
+                from.writeTo(out);
+            });
+            disk.rename(unfinished, LogFiles.RETAINED);
+            disk.forceNames();
+            LOG.info(
+                    "group={} retained=saved dir={} index={}",
+                    group,
+                    disk.where(),
+                    from.head().lastIndex());
+        } catch (IOException | RuntimeException e) {
+            LOG.error(
+                    "CONSORT-H309 group={} the state that this node had in memory can't be saved in {}, and is lost unless another node has it",
+                    group,
+                    disk.where(),
+                    e);
+        }
+    }
+
+    /**
+     * Reads the file, unless this object has done so before. Storage executor.
+     *
+     * @return takes the state over. Run it on the group's thread
+     */
+    public Runnable readFile() throws IOException {
+        if (isOnDisk || host.disk().isMissing(LogFiles.RETAINED)) {
+            return () -> {};
+        }
+        return SnapshotFile.read(host.disk(), LogFiles.RETAINED, in -> {
+            ByteReader notes = ByteReader.of(StreamFraming.from(in).readAllBytes());
+            LocalSnapshot read = LocalSnapshot.read(in, host.executors().transfer(), directory(), fallbackBytes());
+            return () -> adopt(notes, read);
+        });
+    }
+
+    private void adopt(ByteReader notes, LocalSnapshot read) {
+        rank = notes.getLong();
+        digest = notes.getLong();
+        next = notes.getLong();
+        others = Set.copyOf(ViewCodec.texts(notes));
+        tail = new UndeliveredTail(
+                notes.getList(Integer.MAX_VALUE, ByteReader::getLong),
+                notes.getList(Integer.MAX_VALUE, TailCodec::read));
+        GroupSnapshot.Head head = read.head();
+        index = head.lastIndex();
+        epoch = head.epoch();
+        protocol = head.stack().protocol();
+        line = head.view().line();
+        number = head.view().number();
+        copy = read;
+        isOnDisk = true;
+        LOG.info("group={} retained=found index={}", host.requestedSettings().name(), index);
+    }
+
+    /** A log, or a backup that is to be restored, takes precedence over the file. */
+    public void abandonFile() {
+        if (isOnDisk) {
+            abandon();
+        }
+    }
+
+    private void deleteFile() {
+        try {
+            host.disk().delete(LogFiles.RETAINED);
+            host.disk().forceNames();
+            isOnDisk = false;
+        } catch (IOException e) {
+            LOG.warn(
+                    "CONSORT-H309 group={} the file '{}' in {} is out of date, and can't be deleted: {}",
+                    host.requestedSettings().name(),
+                    LogFiles.RETAINED,
+                    host.disk().where(),
+                    e.toString());
+        }
+    }
+
     // ---- continuing alone, and dropping the state
 
     /** If this process dies, the reporter sends a message with this key: the others then need not wait for this node. */
@@ -333,22 +455,14 @@ public final class RetainedState {
     public void drop(View now, Lineage lineage) {
         if (index != 0) {
             saveUnlessIn(now, now.index(), lineage);
-            discard();
         }
-        close();
+        discard();
     }
 
     /** Drops the retained state, because it can't be used. */
     public void abandon() {
         save();
         discard();
-    }
-
-    /** The member has failed. Saves a copy that its state machines have not continued from. */
-    public void abandonIfUnused() {
-        if (index != 0 && !isResumed) {
-            abandon();
-        }
     }
 
     /** Saves this state to a file if the state that replaces it may lack some of its entries. */
@@ -377,6 +491,14 @@ public final class RetainedState {
 
     /** The group continues with it, or an operator stops this node. */
     public void discard() {
+        if (isOnDisk) {
+            host.executors().storage().execute(this::deleteFile);
+        }
+        release();
+    }
+
+    /** Like {@link #discard}, but leaves the file to the next node. */
+    public void release() {
         index = 0;
         tail = UndeliveredTail.NONE;
         others = Set.of();

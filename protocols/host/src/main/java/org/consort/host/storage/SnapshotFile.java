@@ -59,8 +59,13 @@ public final class SnapshotFile {
      * @return its length in bytes
      */
     public long write(Content content) throws IOException {
-        disk.delete(name.unfinished());
-        try (Disk.Appender appender = disk.create(name.unfinished())) {
+        return write(disk, name.unfinished(), content);
+    }
+
+    /** Writes and syncs a file in this format, and returns its length in bytes. Deletes it if that fails. */
+    public static long write(Disk disk, String file, Content content) throws IOException {
+        disk.delete(file);
+        try (Disk.Appender appender = disk.create(file)) {
             Out out = new Out(appender);
             out.write(ByteBuffer.allocate(HEADER_BYTES)
                     .order(ByteOrder.LITTLE_ENDIAN)
@@ -72,7 +77,7 @@ public final class SnapshotFile {
             return out.total;
         } catch (IOException | RuntimeException e) {
             try {
-                disk.delete(name.unfinished());
+                disk.delete(file);
             } catch (IOException alsoFailed) {
                 e.addSuppressed(alsoFailed);
             }

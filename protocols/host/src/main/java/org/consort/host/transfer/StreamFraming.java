@@ -19,6 +19,13 @@ public final class StreamFraming {
         return new Writing(out);
     }
 
+    /** Writes a whole part. */
+    public static void write(OutputStream out, byte[] content) throws IOException {
+        try (OutputStream part = to(out)) {
+            part.write(content);
+        }
+    }
+
     /** The next part to read; {@link #skip} it when done. */
     public static InputStream from(InputStream in) {
         return new Reading(in);

@@ -14,13 +14,13 @@ import org.consort.Registration;
 import org.consort.host.context.GroupContext;
 import org.consort.host.context.GroupStatus;
 import org.consort.host.context.MemberContext;
-import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.membership.Membership;
 import org.consort.host.models.GroupModels;
 import org.consort.host.models.ModelSlot;
 import org.consort.host.network.UpdatableChannel;
 import org.consort.host.network.UpdatableTransport;
+import org.consort.host.policy.End;
 import org.consort.host.state.GroupState;
 import org.consort.host.state.RetainedState;
 import org.consort.host.wire.ModuleVersion;
@@ -129,6 +129,13 @@ public final class BundleUpdates {
             begun.finish(End.RENEWED, String.join(", ", absent) + " went away");
         } else {
             running.get().ifPresent(member -> member.models().followInstalled());
+        }
+    }
+
+    /** Without its transport or protocol, a member can't agree on a view, and would only wait for the timeout. */
+    public void endIfUnableToLeave() {
+        if (isAway(status.transport()) || host.modules().isAway(status.stack().protocol())) {
+            var unused = renew("the node is suspended while its transport or protocol is missing");
         }
     }
 

@@ -1,0 +1,84 @@
+package org.consort.containers;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.consort.testkit.transport.Await;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A group in memory keeps its data when a bundle is refreshed at all its members at once. */
+class RefreshTest extends ContainerFixture {
+    private final List<EmbeddedContainer> members = new ArrayList<>();
+    private final List<String> refreshed = new ArrayList<>();
+
+    @Test
+    void a_sole_member_keeps_its_data_when_all_of_consort_is_refreshed() throws Exception {
+        start("a");
+        refresh("consort-api");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "a b c"})
+    @Tag("full")
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void each_bundle_is_refreshed_in_turn(String names) throws Exception {
+        start(names.split(" "));
+        for (String bundle : members.get(0).bundleNames()) {
+            refresh(bundle);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void the_data_is_dropped_when_the_container_stops() throws Exception {
+        start("a");
+        refresh("consort-host");
+        members.get(0).close();
+
+        EmbeddedContainer restarted = embed(homes.get(0));
+        restarted.awaitMembers(1);
+        restarted.awaitOutput("consort:db create other", "other");
+        assertFalse(restarted.shell("consort:db list").contains("stock"));
+    }
+
+    private void start(String... names) throws Exception {
+        homes = TestHome.make(folder, names);
+        for (TestHome home : homes) {
+            members.add(embed(home));
+        }
+        awaitMembers();
+        members.get(0).awaitOutput("consort:db create stock", "stock");
+    }
+
+    /** Writes a row, refreshes the bundle, and reads all rows so far. */
+    private void refresh(String bundle) throws Exception {
+        members.get(refreshed.size() % members.size()).shell("consort:db put stock " + bundle + " kept");
+        refreshed.add(bundle);
+        List<CompletableFuture<Void>> refreshes =
+                members.stream().map(member -> member.refresh(bundle)).toList();
+        Await.until(
+                "the refresh of " + bundle,
+                () -> refreshes.stream().allMatch(CompletableFuture::isDone),
+                members.get(0)::log);
+        awaitMembers();
+        for (EmbeddedContainer member : members) {
+            member.awaitOutput("consort:db get stock " + bundle, "kept");
+            String rows = member.shell("consort:db scan stock --limit 1000");
+            assertTrue(refreshed.stream().allMatch(rows::contains), () -> "after " + bundle + ": " + rows);
+        }
+    }
+
+    private void awaitMembers() throws Exception {
+        for (EmbeddedContainer member : members) {
+            member.awaitMembers(members.size());
+        }
+    }
+}
