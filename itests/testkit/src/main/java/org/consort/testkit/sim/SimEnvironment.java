@@ -27,6 +27,7 @@ final class SimEnvironment implements Environment {
     private final SimDisk disk;
     private final SeededRandom random;
     private final long heapBytes;
+    private final List<SimThread> callbackThreads = new ArrayList<>();
 
     SimEnvironment(SimProcess process, SimDisk disk, long heapBytes) {
         this.heapBytes = heapBytes;
@@ -48,7 +49,14 @@ final class SimEnvironment implements Environment {
         for (int i = 0; i < threads; i++) {
             simThreads.add(process.simThread(() -> {}));
         }
+        if (name.endsWith("-callbacks")) {
+            callbackThreads.addAll(simThreads);
+        }
         return new SimExecutor(simThreads, name.endsWith("-storage"));
+    }
+
+    void blockCallbacks(long nanos) {
+        callbackThreads.forEach(thread -> thread.pause(nanos));
     }
 
     @Override

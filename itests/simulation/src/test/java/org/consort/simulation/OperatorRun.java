@@ -1,0 +1,591 @@
+package org.consort.simulation;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.consort.Force;
+import org.consort.Group;
+import org.consort.Group.Condition.Kind;
+import org.consort.GroupSettings;
+import org.consort.Outcome;
+import org.consort.ProtocolStack;
+import org.consort.View;
+import org.consort.VoterId;
+import org.consort.control.machine.ControlFactory;
+import org.consort.database.machine.DatabaseFactory;
+import org.consort.equilibrium.machine.EquilibriumFactory;
+import org.consort.memory.machine.MemoryFactory;
+import org.consort.quorum.QuorumFactory;
+import org.consort.ring.RingFactory;
+import org.consort.testkit.sim.Fault;
+import org.consort.testkit.sim.SeededRandom;
+import org.consort.testkit.sim.SimMachine;
+import org.consort.testkit.sim.SimSite;
+import org.consort.testkit.sim.VirtualClock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A simulated operator, who follows {@code docs/operations}. A run is a few random {@linkplain Task tasks}, and some of them meet faults. After each, the
+ * group has to heal by itself, and {@link OperatorRules} checks that nothing is lost.
+ */
+final class OperatorRun {
+    private static final Logger LOG = LoggerFactory.getLogger(OperatorRun.class);
+    private static final ProtocolStack RING = ProtocolStack.of("ring");
+    private static final ProtocolStack QUORUM = ProtocolStack.of("quorum").with("election.timeout.ms", "150");
+    private static final ProtocolStack DURABLE = QUORUM.with("storage", "durable");
+    private static final int TASKS = 3;
+    private static final long STEP_MILLIS = 20;
+
+    /** The rule Heals: 80 suspicion timeouts. */
+    private static final long HEAL_MILLIS = 20_000;
+
+    /** What people do on purpose. */
+    enum Task {
+        RESTART,
+        REPLACE,
+        SCALE,
+        EDIT,
+        UPDATE,
+        REFRESH,
+        SWITCH,
+        RESTORE,
+        FORCE,
+        BOOT_FORGOTTEN,
+        BLOCK_LISTENER
+    }
+
+    /** Where they do it. */
+    private enum Scope {
+        ONE,
+        IN_TURN,
+        ALL_AT_ONCE
+    }
+
+    private final SeededRandom random;
+    private final SimSite site;
+    private final VirtualClock clock;
+    private final OperatorRules rules;
+    private final List<String> story = new ArrayList<>();
+
+    /** The machines that belong to the group, in the order of the seeds. */
+    private final List<SimMachine> roster = new ArrayList<>();
+
+    /** Machines that were taken out of service, with the configuration that they had then. */
+    private final Map<SimMachine, GroupSettings> retired = new HashMap<>();
+
+    private final Set<SimMachine> all = new LinkedHashSet<>();
+    private final Map<SimMachine, Long> pausedUntilNanos = new HashMap<>();
+
+    /** How many processes of each machine have been killed. */
+    private final Map<SimMachine, Long> processes = new HashMap<>();
+
+    private final View.Policy policy;
+    private ProtocolStack stack;
+    private long dampingMillis = 50;
+    private long faultsEndNanos;
+    private boolean isChangingVoters;
+
+    private OperatorRun(long seed, SimSite site) {
+        this.random = new SeededRandom(seed ^ 0x0BE7);
+        this.site = site;
+        this.clock = site.clock();
+        this.rules = new OperatorRules(clock);
+        this.stack = List.of(RING, QUORUM, DURABLE).get(Math.floorMod(seed, 3));
+        this.policy = stack == RING && random.chance(0.3) ? View.Policy.LAST_SURVIVOR : View.Policy.MAJORITY;
+    }
+
+    /** Runs random tasks, or else the given ones. */
+    static void run(long seed, Task... tasks) {
+        try (SimSite site = new SimSite(
+                seed,
+                List.of(new RingFactory(), new QuorumFactory()),
+                List.of(new DatabaseFactory(), new MemoryFactory(), new ControlFactory(), new EquilibriumFactory()))) {
+            OperatorRun run = new OperatorRun(seed, site);
+            try {
+                run.work(List.of(tasks));
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError(
+                        "seed " + seed + ": " + e.getMessage() + "\n  " + String.join("\n  ", run.story)
+                                + run.describe(),
+                        e);
+            }
+        }
+    }
+
+    private void work(List<Task> given) {
+        for (int i = random.pick(List.of(1, 2, 3, 3, 3, 3, 4, 5)); i > 0; i--) {
+            newMachine();
+        }
+        tell(roster.size() + " nodes, " + stack + ", " + policy);
+        roster.forEach(this::start);
+        healAndCheck();
+        for (int i = 0; i < (given.isEmpty() ? TASKS : given.size()); i++) {
+            pass(random.between(200, 1_000));
+            perform(given.isEmpty() ? random.pick(List.of(Task.values())) : given.get(i));
+            healAndCheck();
+        }
+    }
+
+    private void perform(Task task) {
+        Scope scope = random.pick(List.of(Scope.values()));
+        tell(task.name());
+        switch (task) {
+            case RESTART -> restart(scope);
+            case REPLACE -> (scope == Scope.ONE ? List.of(any()) : List.copyOf(roster)).forEach(this::replace);
+            case SCALE -> scale();
+            case EDIT -> {
+                dampingMillis++;
+                each(scope, machine -> refresh(machine, List.of(), 0));
+            }
+            case UPDATE -> {
+                Fault.Part part = random.pick(List.of(Fault.Part.values()));
+                long awayMillis = random.pick(List.of(10L, 300L, 6_000L));
+                tell(part + " is away for " + awayMillis + " ms");
+                each(scope, machine -> machine.update(part, awayMillis));
+            }
+            case REFRESH -> {
+                List<Fault.Part> first = new ArrayList<>();
+                for (Fault.Part part : Fault.Part.values()) {
+                    if (random.chance(0.4)) {
+                        first.add(random.below(first.size() + 1), part);
+                    }
+                }
+                tell("stopped before the host: " + first);
+                each(scope, machine -> refresh(machine, first, random.between(1, 800)));
+            }
+            case SWITCH -> switchStack();
+            case RESTORE -> restore();
+            case FORCE -> force();
+            case BOOT_FORGOTTEN -> bootForgotten();
+            case BLOCK_LISTENER -> blockListener();
+        }
+    }
+
+    // ---- the tasks
+
+    private void each(Scope scope, Function<SimMachine, CompletableFuture<Void>> action) {
+        tell(scope.name());
+        maybeInjectFault();
+        if (scope == Scope.ALL_AT_ONCE) {
+            atOnce(roster, action);
+            return;
+        }
+        for (SimMachine machine : scope == Scope.ONE ? List.of(any()) : roster) {
+            atOnce(List.of(machine), action);
+            heal();
+        }
+    }
+
+    /** Waits until the action is complete everywhere, or a fault has killed the process. */
+    private void atOnce(List<SimMachine> machines, Function<SimMachine, CompletableFuture<Void>> action) {
+        List<BooleanSupplier> complete = new ArrayList<>();
+        for (SimMachine machine : machines) {
+            rules.observe(machine);
+            long process = processes.getOrDefault(machine, 0L);
+            CompletableFuture<Void> done = action.apply(machine);
+            complete.add(() -> done.isDone() && done.join() == null || processes.getOrDefault(machine, 0L) != process);
+            clock.runUntil(clock.nowNanos() + random.between(0, 10) * VirtualClock.MILLI);
+        }
+        await("the command returns", () -> complete.stream().allMatch(BooleanSupplier::getAsBoolean));
+    }
+
+    private void restart(Scope scope) {
+        if (!isDurable() && (scope == Scope.ALL_AT_ONCE || roster.size() == 1)) {
+            rules.excuseLosses();
+        }
+        each(
+                scope,
+                machine -> stop(machine)
+                        .thenRun(() ->
+                                clock.after(random.between(1, 1_500) * VirtualClock.MILLI, () -> start(machine))));
+    }
+
+    private CompletableFuture<Void> refresh(SimMachine machine, List<Fault.Part> first, long awayMillis) {
+        return machine.refresh(first, awayMillis, this::settings);
+    }
+
+    private void replace(SimMachine old) {
+        // A voter is removed while it runs if the others have no majority without it.
+        if (roster.size() > 2 && random.chance(0.5)) {
+            retire(old);
+            start(newMachine());
+        } else {
+            start(newMachine());
+            maybeInjectFault();
+            heal();
+            retire(old);
+        }
+        heal();
+    }
+
+    private void scale() {
+        int size = (int) random.between(1, 5);
+        tell("to " + size);
+        while (roster.size() < size) {
+            start(newMachine());
+        }
+        maybeInjectFault();
+        while (roster.size() > size) {
+            heal();
+            retire(any());
+        }
+    }
+
+    private void retire(SimMachine machine) {
+        tell(machine.name() + " is retired");
+        retired.put(machine, settings());
+        roster.remove(machine);
+        if (isDurable() && roster.size() < 2) {
+            await("the vote is removed", this::adjustVoters);
+        }
+        atOnce(List.of(machine), this::stop);
+    }
+
+    private void switchStack() {
+        ProtocolStack next = policy == View.Policy.MAJORITY ? random.pick(List.of(RING, QUORUM, DURABLE)) : RING;
+        if (next.equals(stack)) {
+            next = next.with("window.bytes", String.valueOf(random.between(2, 9) << 20));
+        }
+        // Until the first snapshot, and after the last one, the group is in memory.
+        boolean staysDurable = isDurable() && isDurable(next);
+        if (!isDurable() || staysDurable) {
+            maybeInjectFault();
+        }
+        ProtocolStack wanted = next;
+        tell("to " + wanted);
+        ask(any(), group -> group.changeStack(wanted));
+        heal();
+        stack = group(any()).stack();
+    }
+
+    private void restore() {
+        Set<String> promised = rules.promised();
+        ByteArrayOutputStream backup = new ByteArrayOutputStream();
+        ask(any(), group -> group.backup(backup)).orThrow();
+        pass(random.between(0, 500));
+        rules.excuseLosses();
+        atOnce(roster, this::stop);
+        roster.forEach(SimMachine::moveLogAway);
+        roster.get(0).restore(backup.toByteArray());
+        rules.restored(promised);
+        List<SimMachine> waiting = new ArrayList<>(roster);
+        while (!waiting.isEmpty()) {
+            start(waiting.remove(random.below(waiting.size())));
+            pass(random.between(0, 300));
+        }
+    }
+
+    /** Half of the machines or more are out of reach, and the operator takes them for lost. Later they return. */
+    private void force() {
+        if (roster.size() == 1 || policy == View.Policy.LAST_SURVIVOR) {
+            return;
+        }
+        rules.excuseLosses();
+        List<SimMachine> lost = new ArrayList<>(roster);
+        List<SimMachine> remaining = new ArrayList<>();
+        for (long i = random.between(1, roster.size() / 2); i > 0; i--) {
+            remaining.add(lost.remove(random.below(lost.size())));
+        }
+        List<Runnable> repairs = new ArrayList<>();
+        for (SimMachine machine : lost) {
+            remaining.forEach(other -> repairs.add(site.cut(machine, other)));
+            if (random.chance(0.5)) {
+                kill(machine, true);
+            }
+        }
+        SimMachine asked = remaining.get(0);
+        tell("only " + names(remaining) + " are in reach");
+        await(
+                "the group blocks",
+                () -> remaining.stream().allMatch(each -> group(each).state() != Group.State.ACTIVE));
+        pass(500);
+        ProtocolStack same = stack;
+        tell("forced: "
+                + ask(asked, group -> group.changeStack(same, Force.IF_BLOCKED)).orThrow());
+        await(
+                "the forced group serves",
+                () -> remaining.stream().anyMatch(each -> group(each).state() == Group.State.ACTIVE));
+        pass(random.between(0, 1_000));
+        repairs.forEach(Runnable::run);
+        lost.forEach(this::start);
+        if (isDurable()) {
+            pass(random.between(0, 2_000));
+            for (SimMachine machine : roster) {
+                if (group(machine).state() != Group.State.ACTIVE || lost.contains(machine)) {
+                    kill(machine, false);
+                    machine.moveLogAway();
+                }
+            }
+            roster.forEach(this::start);
+        }
+    }
+
+    private void bootForgotten() {
+        if (retired.isEmpty()) {
+            replace(any());
+            healAndCheck();
+        }
+        if (random.chance(0.3)) {
+            restore();
+            healAndCheck();
+        }
+        SimMachine machine =
+                random.pick(all.stream().filter(retired::containsKey).toList());
+        tell(machine.name() + " boots");
+        machine.start(retired.get(machine));
+        pass(random.between(1, 3_000));
+        for (SimMachine member : roster) {
+            await(member.name() + " serves beside " + machine.name(), () -> serves(member));
+        }
+        atOnce(List.of(machine), this::stop);
+    }
+
+    private void blockListener() {
+        SimMachine machine = any();
+        machine.blockCallbacks(5_500);
+        pass(5_300);
+        if (!group(machine).status().has(Kind.SLOW_CALLBACKS)) {
+            throw new AssertionError("Honest: " + machine.name() + " does not name its blocked listener");
+        }
+    }
+
+    // ---- faults
+
+    private void maybeInjectFault() {
+        if (!random.chance(0.5)) {
+            return;
+        }
+        if (!isDurable()) {
+            rules.excuseLosses();
+        }
+        for (long count = random.between(1, 2); count > 0; count--) {
+            long beginNanos =
+                    clock.nowNanos() + random.between(0, 1_200) * VirtualClock.MILLI / (1L << random.below(6));
+            long millis = random.between(1, 2_500);
+            faultsEndNanos = Math.max(faultsEndNanos, beginNanos + millis * VirtualClock.MILLI);
+            clock.at(beginNanos, () -> injectFault(millis));
+        }
+    }
+
+    private void injectFault(long millis) {
+        SimMachine machine = any();
+        int kind = random.below(isDurable() ? 5 : 4);
+        tell("fault for " + millis + " ms at " + machine.name() + ": "
+                + List.of("kill", "power cut", "pause", "partition", "power cut everywhere")
+                        .get(kind));
+        List<Runnable> repairs = new ArrayList<>();
+        for (SimMachine each : kind == 4 ? roster : List.of(machine)) {
+            if (kind == 2) {
+                each.pause(millis);
+                pausedUntilNanos.merge(each, clock.nowNanos() + millis * VirtualClock.MILLI, Math::max);
+            } else if (kind == 3) {
+                all.stream().filter(other -> other != each).forEach(other -> repairs.add(site.cut(each, other)));
+            } else {
+                kill(each, kind != 0);
+                repairs.add(() -> start(each));
+            }
+        }
+        clock.after(millis * VirtualClock.MILLI, () -> repairs.forEach(Runnable::run));
+    }
+
+    // ---- machines
+
+    private SimMachine newMachine() {
+        SimMachine machine = site.machine("n" + all.size());
+        all.add(machine);
+        roster.add(machine);
+        return machine;
+    }
+
+    private SimMachine any() {
+        return random.pick(roster);
+    }
+
+    private void start(SimMachine machine) {
+        machine.start(settings());
+    }
+
+    private CompletableFuture<Void> stop(SimMachine machine) {
+        return machine.stop().thenRun(() -> {
+            tell(machine.name() + " has stopped");
+            rules.forget(machine);
+        });
+    }
+
+    private void kill(SimMachine machine, boolean losesPower) {
+        all.forEach(rules::observe);
+        processes.merge(machine, 1L, Long::sum);
+        machine.kill(losesPower);
+        rules.forget(machine);
+    }
+
+    private GroupSettings settings() {
+        GroupSettings settings = GroupSettings.named("orders")
+                .protocol(stack.protocol())
+                .seeds(roster.stream().map(SimMachine::address).toArray(String[]::new))
+                .with("policy", policy == View.Policy.MAJORITY ? "majority" : "last-survivor")
+                .with("suspicion.timeout.ms", "250")
+                .with("heartbeat.ms", "40")
+                .with("join.retry.ms", "40")
+                .with("found.delay.ms", "200")
+                .with("damping.ms", String.valueOf(dampingMillis))
+                .with("replace.limit.ms", random.chance(0.5) ? "2000" : "8000");
+        for (Map.Entry<String, String> setting : stack.settings().entrySet()) {
+            settings = settings.with(stack.protocol() + "." + setting.getKey(), setting.getValue());
+        }
+        return settings;
+    }
+
+    private boolean isDurable() {
+        return isDurable(stack);
+    }
+
+    private static boolean isDurable(ProtocolStack stack) {
+        return stack.settings().containsValue("durable");
+    }
+
+    private static Group group(SimMachine machine) {
+        return machine.group().orElseThrow();
+    }
+
+    /** Makes a request, and waits for its outcome or the end of the process. */
+    private <T> Outcome<T> ask(SimMachine machine, Function<Group, CompletableFuture<T>> request) {
+        Optional<Group> asked = machine.group();
+        CompletableFuture<Outcome<T>> outcome = new CompletableFuture<>();
+        machine.execute(() -> {
+            var unused = Outcome.of(request.apply(asked.orElseThrow())).thenAccept(outcome::complete);
+        });
+        await(
+                "an answer from " + machine.name(),
+                () -> outcome.isDone() || asked.isEmpty() || !machine.group().equals(asked));
+        return outcome.getNow(new Outcome.Unknown<>("the process has ended"));
+    }
+
+    // ---- Heals
+
+    private void healAndCheck() {
+        heal();
+        rules.setWriting(false);
+        await("all requests are answered", () -> rules.isIdle(roster));
+        for (SimMachine member : roster) {
+            await(member.name() + " serves", () -> serves(member));
+        }
+        heal();
+        rules.checkKept(roster);
+        rules.setWriting(true);
+    }
+
+    private boolean serves(SimMachine member) {
+        return ask(member, group -> group.submit(ByteBuffer.allocate(1))).isDone();
+    }
+
+    /** Waits until the faults are over, all nodes are in one view, and none has a condition. */
+    private void heal() {
+        pass((faultsEndNanos - clock.nowNanos()) / VirtualClock.MILLI + 1);
+        await(
+                "one healthy group",
+                () -> isTogether()
+                        && adjustVoters()
+                        && roster.stream()
+                                .allMatch(machine -> group(machine).status().isHealthy()));
+        rules.healed();
+    }
+
+    private boolean isTogether() {
+        Set<Optional<View>> views = roster.stream()
+                .map(machine -> machine.group()
+                        .filter(group -> group.state() == Group.State.ACTIVE)
+                        .map(Group::view))
+                .collect(Collectors.toSet());
+        return views.size() == 1
+                && views.iterator()
+                        .next()
+                        .filter(view -> view.size() == roster.size()
+                                && roster.stream()
+                                        .allMatch(each ->
+                                                view.contains(group(each).self())))
+                        .isPresent();
+    }
+
+    /** Gives the votes of a durable group to the machines that belong to it. Returns true if they have them. */
+    private boolean adjustVoters() {
+        Group group = group(roster.get(0));
+        if (!isDurable(group.stack())) {
+            return true;
+        }
+        Set<VoterId> wanted = roster.stream()
+                .flatMap(machine -> group.view().member(machine.name()).stream())
+                .map(VoterId::of)
+                .collect(Collectors.toSet());
+        Set<VoterId> voters = Set.copyOf(group.status().voters());
+        if (!voters.equals(wanted) && !isChangingVoters) {
+            isChangingVoters = true;
+            clock.after(300 * VirtualClock.MILLI, () -> isChangingVoters = false);
+            roster.get(0).execute(() -> {
+                var unused = group.changeVoters(namesOutside(voters, wanted), namesOutside(wanted, voters));
+            });
+        }
+        return voters.equals(wanted);
+    }
+
+    private static Set<String> namesOutside(Set<VoterId> some, Set<VoterId> others) {
+        return some.stream()
+                .filter(voter -> !others.contains(voter))
+                .map(VoterId::name)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private void await(String what, BooleanSupplier isSo) {
+        long limitNanos = Math.max(clock.nowNanos(), faultsEndNanos) + HEAL_MILLIS * VirtualClock.MILLI;
+        while (!isSo.getAsBoolean()) {
+            if (clock.nowNanos() > limitNanos) {
+                throw new AssertionError("Heals: waited in vain for: " + what);
+            }
+            pass(STEP_MILLIS);
+        }
+    }
+
+    private void pass(long millis) {
+        for (long left = millis; left > 0; left -= STEP_MILLIS) {
+            clock.runUntil(clock.nowNanos() + Math.min(left, STEP_MILLIS) * VirtualClock.MILLI);
+            for (SimMachine machine : roster) {
+                rules.step(machine, clock.nowNanos() <= pausedUntilNanos.getOrDefault(machine, 0L));
+            }
+            if (clock.isExhausted()) {
+                throw new AssertionError("too many steps, probably a livelock");
+            }
+        }
+    }
+
+    // ---- for the message of a failure
+
+    private void tell(String what) {
+        story.add(clock.nowNanos() / VirtualClock.MILLI + " ms: " + what);
+        LOG.info("{}", story.get(story.size() - 1));
+    }
+
+    private static List<String> names(List<SimMachine> machines) {
+        return machines.stream().map(SimMachine::name).toList();
+    }
+
+    private String describe() {
+        return all.stream()
+                .flatMap(machine -> machine.group().stream())
+                .map(group -> "\n  " + group.self() + " " + group.state() + " "
+                        + group.status().view().map(View::members).orElse(List.of()) + " "
+                        + group.status().conditions())
+                .collect(Collectors.joining());
+    }
+}

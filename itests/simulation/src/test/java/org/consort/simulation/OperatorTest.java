@@ -1,0 +1,24 @@
+package org.consort.simulation;
+
+import org.consort.simulation.OperatorRun.Task;
+import org.consort.testkit.sim.Seeds;
+import org.junit.jupiter.api.Test;
+
+/** State is kept, the group heals, and the status is honest, whatever an operator does. The seeds take turns with ring, quorum and durable quorum. */
+class OperatorTest {
+
+    @FixedSeeds(300)
+    void random_tasks_and_faults(Seeds.Chunk seeds) {
+        seeds.forEach(OperatorRun::run);
+    }
+
+    @Test
+    void fresh_seeds() {
+        Seeds.fresh("OperatorTest", 15).forEach(OperatorRun::run);
+    }
+
+    @FixedSeeds(100)
+    void a_refresh_of_the_host_keeps_the_state(Seeds.Chunk seeds) {
+        seeds.forEach(seed -> OperatorRun.run(seed, Task.REFRESH, Task.EDIT));
+    }
+}

@@ -1,0 +1,69 @@
+package org.consort.testkit.sim;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.consort.spi.model.ModelFactory;
+import org.consort.spi.protocol.ProtocolFactory;
+import org.consort.testkit.check.History;
+
+/**
+ * Simulated machines and the network between them. Unlike {@link ClusterSim}, it has no schedule and checks nothing: the caller acts as the operator, and
+ * advances the clock. The same seed and the same calls give the same run. Not thread-safe.
+ */
+public final class SimSite implements AutoCloseable {
+    private final SimContext context;
+    private final List<ProtocolFactory> protocols;
+    private final List<ModelFactory> models;
+    private final Map<String, SimMachine> machines = new TreeMap<>();
+    private final Path files;
+
+    /** Creates a site whose machines have these modules installed. */
+    public SimSite(long seed, List<ProtocolFactory> protocols, List<ModelFactory> models) {
+        this.context = new SimContext(
+                new SeededRandom(seed),
+                NetworkConditions.fair(),
+                new History(new History.Rules(false, false, false, false)),
+                Trace.none());
+        this.protocols = List.copyOf(protocols);
+        this.models = List.copyOf(models);
+        try {
+            this.files = Files.createTempDirectory("consort-sim");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The time of the site. Nothing happens unless the caller advances it. */
+    public VirtualClock clock() {
+        return context.clock;
+    }
+
+    /** The machine of the node with this name. A new one has an empty disk, and runs nothing. */
+    public SimMachine machine(String name) {
+        return machines.computeIfAbsent(
+                name,
+                same -> new SimMachine(
+                        name, context, new SimDisk(context.random.split(), files.resolve(name)), protocols, models));
+    }
+
+    /** Drops all frames between two machines, until the result is run. */
+    public Runnable cut(SimMachine one, SimMachine other) {
+        context.network.cut(one.name(), other.name());
+        context.network.cut(other.name(), one.name());
+        return () -> {
+            context.network.heal(one.name(), other.name());
+            context.network.heal(other.name(), one.name());
+        };
+    }
+
+    /** Deletes the machines' files. */
+    @Override
+    public void close() {
+        RunCleanup.delete(files);
+    }
+}
