@@ -46,7 +46,7 @@ class RefreshTest extends ContainerFixture {
         EmbeddedContainer restarted = embed(homes.get(0));
         restarted.awaitMembers(1);
         restarted.awaitOutput("consort:db create other", "other");
-        assertFalse(restarted.shell("consort:db list").contains("stock"));
+        assertFalse(restarted.shell("consort:db tables").contains("stock"));
     }
 
     private void start(String... names) throws Exception {
