@@ -22,7 +22,6 @@ import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.JvmDisk;
 import org.consort.host.runtime.PrivateDirectory;
 import org.consort.host.state.GroupState;
-import org.consort.host.transfer.ChunkSender;
 import org.consort.host.transfer.Spool;
 import org.consort.spi.model.Snapshot;
 import org.consort.spi.protocol.Block;
@@ -143,7 +142,7 @@ public final class StateRescue {
             try (snapshot) {
                 snapshot.writeTo(spool.output());
             } catch (IOException | RuntimeException | Error e) {
-                ChunkSender.discard(spool);
+                spool.discard();
                 omitted.put(name, e);
             }
         });
@@ -161,7 +160,7 @@ public final class StateRescue {
         } catch (IOException | RuntimeException | Error e) {
             LOG.error("CONSORT-H423 group={} the state of the failed member can't be saved", group, e);
         } finally {
-            spools.values().forEach(ChunkSender::discard);
+            spools.values().forEach(Spool::discard);
         }
     }
 

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.consort.View;
-import org.consort.host.policy.Unheard.Doubt;
 import org.consort.host.wire.CrashReport;
 
 /** What the incarnations of this node's member pass on about the group, and about the log that this node may have on disk. Group's thread. */
@@ -112,8 +111,8 @@ public final class RecoveryNotes {
         isLastViewLost = so;
     }
 
-    public Set<Doubt> doubts() {
-        return isLastViewLost ? Set.of(Doubt.LAST_VIEW_LOST) : Set.of();
+    public boolean isLastViewLost() {
+        return isLastViewLost;
     }
 
     /** Records whether this node's log should be replaced with a member's state, for example because a model has ejected it. */

@@ -9,7 +9,6 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.modules.ResolvedStack;
 import org.consort.host.network.NetworkPath;
-import org.consort.host.storage.EpochLog;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
@@ -78,7 +77,7 @@ public interface EpochListener {
      *
      * @param continues whether the records of the previous epoch are still needed
      */
-    default Optional<EpochLog> openLog(ResolvedStack stack, Protocol machine, boolean continues) {
+    default Optional<RecordLog> openLog(ResolvedStack stack, Protocol machine, boolean continues) {
         return Optional.empty();
     }
 

@@ -22,7 +22,6 @@ import org.consort.host.modules.ResolvedStack;
 import org.consort.host.network.FrameOrigin;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.runtime.InvariantViolation;
-import org.consort.host.storage.EpochLog;
 import org.consort.host.wire.FrameKind;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
@@ -54,7 +53,7 @@ public final class Epochs {
         Protocol machine;
 
         @Nullable
-        EpochLog epochLog;
+        RecordLog epochLog;
 
         Epoch(long number, int ownOrdinal, ResolvedStack stack) {
             this.number = number;
@@ -64,6 +63,13 @@ public final class Epochs {
 
         void create() {
             machine = guard.create(stack.factory(), stack.settings(), self, this);
+        }
+
+        RecordLog log() {
+            if (epochLog == null) {
+                throw new IllegalStateException("the protocol declared that it stores no records");
+            }
+            return epochLog;
         }
 
         Protocol machine() {
@@ -202,12 +208,12 @@ public final class Epochs {
 
         @Override
         public void store(Frame record) {
-            EpochLog.of(epochLog).store(record);
+            log().store(record);
         }
 
         @Override
         public long sync() {
-            return EpochLog.of(epochLog).sync();
+            return log().sync();
         }
 
         @Override
@@ -273,7 +279,7 @@ public final class Epochs {
      * @param open passes the records to the machine, and returns its log
      */
     public void restart(
-            ResolvedStack stack, EpochStart start, Member process, Function<Protocol, EpochLog> open, long nowNanos) {
+            ResolvedStack stack, EpochStart start, Member process, Function<Protocol, RecordLog> open, long nowNanos) {
         Epoch made = newEpoch(stack, start.epoch(), start.view());
         made.create();
         made.epochLog = open.apply(made.machine());

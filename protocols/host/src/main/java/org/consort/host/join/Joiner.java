@@ -38,6 +38,7 @@ import org.consort.host.policy.Unheard.Doubt;
 import org.consort.host.recovery.GroupRecovery;
 import org.consort.host.recovery.TransportRedirect;
 import org.consort.host.state.GroupState;
+import org.consort.host.state.RetainedState;
 import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.Heartbeat;
 import org.consort.host.wire.JoinRequest;
@@ -69,6 +70,7 @@ public final class Joiner {
 
     private final MemberContext context;
     private final GroupState state;
+    private final RetainedState retained;
     private final Membership membership;
     private final MemberModels models;
     private final PeerLinks peers;
@@ -86,6 +88,7 @@ public final class Joiner {
     public Joiner(
             MemberContext context,
             GroupState state,
+            RetainedState retained,
             Membership membership,
             MemberModels models,
             PeerLinks peers,
@@ -95,6 +98,7 @@ public final class Joiner {
             TransportRedirect redirect) {
         this.context = context;
         this.state = state;
+        this.retained = retained;
         this.membership = membership;
         this.models = models;
         this.peers = peers;
@@ -102,7 +106,7 @@ public final class Joiner {
         this.recovery = recovery;
         this.crashReports = crashReports;
         this.redirect = redirect;
-        this.retainedRestart = new RetainedStateRestart(context, state, membership, models, search, redirect);
+        this.retainedRestart = new RetainedStateRestart(context, state, retained, membership, models, search, redirect);
         this.backup = new BackupRestore(context, state, membership, models);
     }
 
@@ -167,9 +171,9 @@ public final class Joiner {
                 context.group().protocolVersions(),
                 models.versions(),
                 recovery.describe(),
-                List.copyOf(state.retained().mayHaveState()),
+                List.copyOf(retained.mayHaveState()),
                 seed.round,
-                state.retained().position());
+                retained.position());
         peers.send(to, FrameKind.JOIN_REQUEST, request.write(new ByteWriter()), nowNanos);
     }
 
@@ -217,7 +221,7 @@ public final class Joiner {
                 recovery.beginTransfer();
             }
             state.missing().learn(response.others());
-            receiver = new StateReceiver(context, state, models, peers, this, by);
+            receiver = new StateReceiver(context, state, retained, models, peers, this, by);
             context.explain(by + " is admitting this node; waiting for the group's state");
         }
     }
@@ -246,7 +250,7 @@ public final class Joiner {
         if (peers.send(from, FrameKind.CATCH_UP, new ByteWriter(), nowNanos)) {
             isCatchingUp = true;
             recovery.beginTransfer();
-            receiver = new StateReceiver(context, state, models, peers, this, from);
+            receiver = new StateReceiver(context, state, retained, models, peers, this, from);
             context.explain("this node's log is too old; waiting for the state of " + from);
         }
     }
@@ -287,12 +291,12 @@ public final class Joiner {
         GroupSnapshot.Head head = own.head();
         // Once a part is handed over, only the state machines have it. So nothing may keep them from starting.
         if (state.stackOf(head.stack()).isEmpty()) {
-            state.retained().requireFullTransfer();
+            retained.requireFullTransfer();
         }
-        if (!state.retained().resumable().equals(Optional.of(own)) || !own.handOver(state.machines(), restored)) {
+        if (!retained.resumable().equals(Optional.of(own)) || !own.handOver(state.machines(), restored)) {
             return Optional.of("this node can't continue from its own state now");
         }
-        state.retained().resumed();
+        retained.resumed();
         context.counters().add(Count.TRANSFERS_INCREMENTAL_RECEIVED);
         return adopt(head);
     }
@@ -331,13 +335,16 @@ public final class Joiner {
         if (receiver != null || models.isRestoring() || !search.endRound()) {
             return;
         }
-        Set<String> former = state.retained().mayHaveState();
+        Set<String> former = retained.mayHaveState();
         former.addAll(search.contactedBy());
         if (!state.stack().isInMemory()) {
             // Any configured member of a durable group may have its log, although this node's disk is empty.
             former.addAll(context.settings().staticMembers());
         }
-        Set<Doubt> doubts = new HashSet<>(context.notes().doubts());
+        Set<Doubt> doubts = new HashSet<>();
+        if (context.notes().isLastViewLost()) {
+            doubts.add(Doubt.LAST_VIEW_LOST);
+        }
         if (!search.isContactWaitOver(nowNanos)) {
             doubts.add(Doubt.UNKNOWN_MEMBERS);
         }
@@ -358,15 +365,14 @@ public final class Joiner {
     private Decision decide(Unheard unheard) {
         Found found = context.settings().found();
         StateCopy own = recovery.describe();
-        Optional<Force> force =
-                retainedRestart.dueForce().filter(how -> state.retained().index() > 0);
+        Optional<Force> force = retainedRestart.dueForce().filter(how -> retained.index() > 0);
         if (!own.exists()
                 && (found == Found.ALWAYS
                         || found == Found.AUTO && search.seeds().isFirst())) {
             own = StateCopy.FOUNDER;
         }
         if (force.isPresent()) {
-            own = state.retained().describe();
+            own = retained.describe();
         } else if (found == Found.ALWAYS && !own.isDurable()) {
             force = Optional.of(Force.IF_BLOCKED);
         }
@@ -377,8 +383,8 @@ public final class Joiner {
         if (decision.action() != Action.CONTINUE || force.isPresent() || longer.isEmpty()) {
             return decision;
         }
-        state.retained().deferTo(longer.get());
-        return RecoveryPolicy.decide(context.self().name(), state.retained().describe(), copies, unheard, force);
+        retained.deferTo(longer.get());
+        return RecoveryPolicy.decide(context.self().name(), retained.describe(), copies, unheard, force);
     }
 
     private void keepSearching(Decision decision, long nowNanos) {
@@ -394,7 +400,7 @@ public final class Joiner {
             why = context.settings().found() == Found.NEVER
                     ? "this node never founds a group (found=never)"
                     : search.seeds().founder();
-        } else if (decision.action() == Action.WAIT && state.retained().index() > 0) {
+        } else if (decision.action() == Action.WAIT && retained.index() > 0) {
             why += retainedRestart.adviceToForce();
         } else if (decision.action() == Action.WAIT && search.isContactWaitOver(nowNanos)) {
             why += search.seeds().lostStateAdvice();
@@ -440,7 +446,7 @@ public final class Joiner {
         }
         boolean founds = !own.exists()
                 && context.settings().found() != Found.NEVER
-                && context.notes().doubts().isEmpty()
+                && !context.notes().isLastViewLost()
                 && search.seeds().mayFound();
         return new JoinResponse(
                 JoinResponse.Verdict.NOT_IN,
@@ -448,7 +454,7 @@ public final class Joiner {
                 "",
                 addresses,
                 0,
-                List.copyOf(state.retained().mayHaveState()),
+                List.copyOf(retained.mayHaveState()),
                 founds ? StateCopy.FOUNDER : own);
     }
 
@@ -479,13 +485,13 @@ public final class Joiner {
         context.explain("restarting the join: " + why);
         if (coming != null) {
             coming.close();
-            if (state.retained().isResumed()) {
-                state.retained().retainAgain(state);
+            if (retained.isResumed()) {
+                retained.retainAgain(state);
             } else if (coming.hasState()
                     && state.view().size() <= 2
                     && state.stack().isInMemory()) {
                 // This node may have the only remaining copy of the state.
-                state.retained().retain(state, state.view().line());
+                retained.retain(state, state.view().line());
             }
         }
         if (mayBeInView || recovery.hasLog()) {

@@ -20,6 +20,7 @@ import org.consort.host.modules.ResolvedStack;
 import org.consort.host.policy.End;
 import org.consort.host.recovery.TransportRedirect;
 import org.consort.host.state.GroupState;
+import org.consort.host.state.RetainedState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +42,7 @@ final class RetainedStateRestart {
 
     private final MemberContext context;
     private final GroupState state;
+    private final RetainedState retained;
     private final Membership membership;
     private final MemberModels models;
     private final GroupSearch search;
@@ -51,12 +53,14 @@ final class RetainedStateRestart {
     RetainedStateRestart(
             MemberContext context,
             GroupState state,
+            RetainedState retained,
             Membership membership,
             MemberModels models,
             GroupSearch search,
             TransportRedirect redirect) {
         this.context = context;
         this.state = state;
+        this.retained = retained;
         this.membership = membership;
         this.models = models;
         this.search = search;
@@ -76,20 +80,20 @@ final class RetainedStateRestart {
         }
 
         context.explain("restoring the state that this node retained before it started to rejoin, to continue with it");
-        state.retained().makeRoom();
-        models.restore(state.retained()::restore, this::restored, e -> {
-            state.retained().abandon();
+        retained.makeRoom();
+        models.restore(retained::restore, this::restored, e -> {
+            retained.abandon();
             context.finish(End.RENEWED, "the retained state can't be restored: " + e);
         });
     }
 
     private boolean hasProtocolFailed() {
-        return context.status().failureOf(state.retained().protocol()).isPresent();
+        return context.status().failureOf(retained.protocol()).isPresent();
     }
 
     /** The stack with another protocol that is to continue: the operator's choice, or else the one before a protocol that has failed. */
     private Optional<ProtocolStack> replacement() {
-        String protocol = state.retained().protocol();
+        String protocol = retained.protocol();
         if (forced.isPresent()) {
             return forced.map(ForceRequest::stack)
                     .filter(stack -> !stack.protocol().equals(protocol));
@@ -118,7 +122,7 @@ final class RetainedStateRestart {
                 "CONSORT-H307 group={} continues on protocol '{}' in place of '{}'",
                 context.name(),
                 stack.protocol(),
-                state.retained().protocol());
+                retained.protocol());
         state.forceStack(stack);
         return Optional.empty();
     }
@@ -128,7 +132,7 @@ final class RetainedStateRestart {
         if (context.phase() != Phase.JOINING) {
             return;
         }
-        Set<String> others = new TreeSet<>(state.retained().others());
+        Set<String> others = new TreeSet<>(retained.others());
         if (forced.filter(request -> request.how() == Force.IF_BLOCKED).isPresent()) {
             // Those that have answered have no newer state.
             others.removeAll(search.seeds().others());
@@ -139,7 +143,7 @@ final class RetainedStateRestart {
             redirect.to(transport, "the retained state belongs to a group on transport '" + transport + "'");
             return;
         }
-        Optional<String> refusal = state.adoptRetained(head)
+        Optional<String> refusal = retained.completeRestore(state, head)
                 .or(state::otherTransport)
                 .or(() -> replacement().flatMap(this::replaceProtocol));
         if (refusal.isPresent()) {
@@ -156,7 +160,7 @@ final class RetainedStateRestart {
             // If the protocol fails to start, the request has had an effect, and must not be refused.
             Optional<ForceRequest> granted = forced;
             forced = Optional.empty();
-            state.retained().discard();
+            retained.discard();
             membership.continueAlone(line, granted.isPresent());
             granted.ifPresent(request -> settle(
                     request,
@@ -170,10 +174,10 @@ final class RetainedStateRestart {
     /** A protocol that has failed may have left a broken tail. That ends this member, but must not cost the state before the tail. */
     private boolean applyTail(long line) {
         try {
-            membership.salvage(state.retained().tail(), line, true);
+            membership.salvage(retained.tail(), line, true);
         } catch (RuntimeException | Error e) {
             LOG.warn("CONSORT-H308 group={} the protocol's undelivered entries can't be applied", context.name(), e);
-            state.retained().dropTail(search.seeds().copies().values());
+            retained.dropTail(search.seeds().copies().values());
             context.finish(End.RENEWED, "the undelivered entries can't be applied: " + e);
         }
         return context.phase() == Phase.JOINING;
@@ -182,14 +186,14 @@ final class RetainedStateRestart {
     /** A sentence for the operator of a node that waits for others, and has the best copy in reach. */
     String adviceToForce() {
         return ". This node has retained the group's state up to entry "
-                + state.retained().index()
+                + retained.index()
                 + ". If nobody has newer state, continue with it: consort shell \"stack set " + context.name()
                 + " " + (hasProtocolFailed() ? "PROTOCOL" : state.namedStack().protocol()) + " --force\"";
     }
 
     /** An operator knows that nobody else has newer state. Returns false if this node has retained none. */
     boolean forceRetained(ProtocolStack wanted, Force how, CompletableFuture<Outcome<StackChangeResult>> outcome) {
-        if (state.retained().index() == 0 || models.isRestoring()) {
+        if (retained.index() == 0 || models.isRestoring()) {
             return false;
         }
         refuseForce("superseded by a later request");

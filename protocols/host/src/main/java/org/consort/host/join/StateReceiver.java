@@ -25,6 +25,7 @@ import org.consort.host.network.EarlyFrames;
 import org.consort.host.network.FrameOrigin;
 import org.consort.host.runtime.Callbacks;
 import org.consort.host.state.GroupState;
+import org.consort.host.state.RetainedState;
 import org.consort.host.transfer.Chunk;
 import org.consort.host.transfer.ChunkReceiver;
 import org.consort.host.transfer.Credit;
@@ -65,6 +66,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     final MemberId sponsor;
     private final MemberContext context;
     private final GroupState state;
+    private final RetainedState retained;
     private final MemberModels models;
     private final PeerLinks peers;
     private final Joiner joiner;
@@ -95,12 +97,14 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     StateReceiver(
             MemberContext context,
             GroupState state,
+            RetainedState retained,
             MemberModels models,
             PeerLinks peers,
             Joiner joiner,
             MemberId sponsor) {
         this.context = context;
         this.state = state;
+        this.retained = retained;
         this.models = models;
         this.peers = peers;
         this.joiner = joiner;
@@ -127,7 +131,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             transfer = number;
             isIncremental = hasNoSnapshot;
             if (!isIncremental) {
-                state.retained().makeRoom();
+                retained.makeRoom();
             }
             models.renew();
             stream = new ChunkReceiver(
@@ -197,8 +201,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     @Override
     public void snapshotReadable(InputStream snapshot) {
         if (isIncremental) {
-            state.retained()
-                    .resumable()
+            retained.resumable()
                     .ifPresentOrElse(
                             this::resume,
                             () -> failed("this node no longer has the state that the transfer continues"));
@@ -244,7 +247,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     }
 
     private void ownStateFailed(String why) {
-        state.retained().requireFullTransfer();
+        retained.requireFullTransfer();
         failed("this node's own state " + why);
     }
 
@@ -262,7 +265,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         }
         if (!isIncremental) {
             // Listeners get the entries after this state. Continuing from the old state would repeat them.
-            state.retained().requireFullTransfer();
+            retained.requireFullTransfer();
         }
         head = Optional.of(restored);
         follow();

@@ -14,7 +14,6 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.consort.host.runtime.DataDirectory;
-import org.consort.host.transfer.ChunkSender;
 import org.consort.host.transfer.Spool;
 import org.consort.host.transfer.StreamFraming;
 import org.consort.spi.ByteReader;
@@ -135,7 +134,7 @@ public final class LocalSnapshot {
                 snapshot.writeTo(into.output());
                 spools.put(name, into);
             } catch (IOException | RuntimeException | Error e) {
-                ChunkSender.discard(into);
+                into.discard();
                 failed.accept(this, e);
             }
         });
@@ -230,7 +229,7 @@ public final class LocalSnapshot {
             read.names.addAll(spools.keySet());
             return read;
         } catch (IOException | RuntimeException e) {
-            spools.values().forEach(ChunkSender::discard);
+            spools.values().forEach(Spool::discard);
             throw e;
         }
     }
@@ -248,7 +247,7 @@ public final class LocalSnapshot {
         live.values().forEach(Snapshot::close);
         live.clear();
         transfer.execute(() -> {
-            spools.values().forEach(ChunkSender::discard);
+            spools.values().forEach(Spool::discard);
             spools.clear();
         });
     }

@@ -153,13 +153,13 @@ public final class ModelStandIn implements StateMachine {
     }
 
     /** Appends what was buffered, without the {@linkplain #saved saved state}. */
-    void write(ByteWriter out) {
+    public void write(ByteWriter out) {
         out.putInt(events.size());
         events.forEach(out::putBytes);
     }
 
     /** Reads a stand-in that can only {@link #replay}. */
-    static ModelStandIn read(ByteReader in) {
+    public static ModelStandIn read(ByteReader in) {
         ModelStandIn read = new ModelStandIn(Optional.empty(), () -> {});
         read.events.addAll(in.getList(LIMIT_BYTES, each -> each.getBytes(LIMIT_BYTES)));
         return read;

@@ -41,6 +41,7 @@ import org.consort.host.discovery.GroupSearch;
 import org.consort.host.discovery.PartitionProbe;
 import org.consort.host.epochs.EpochListener;
 import org.consort.host.epochs.Epochs;
+import org.consort.host.epochs.RecordLog;
 import org.consort.host.join.AdmissionPolicy;
 import org.consort.host.join.Joiner;
 import org.consort.host.join.LogRetention;
@@ -83,7 +84,6 @@ import org.consort.host.stack.StackChange;
 import org.consort.host.state.GroupState;
 import org.consort.host.state.MissingMembers;
 import org.consort.host.state.RetainedState;
-import org.consort.host.storage.EpochLog;
 import org.consort.host.storage.LogStorage;
 import org.consort.host.submission.SubmissionPacer;
 import org.consort.host.submission.SubmissionQueue;
@@ -173,6 +173,7 @@ public final class LocalMember {
     private final Epochs epochs;
     private final ProtocolDriver driver;
     private final GroupState state;
+    private final RetainedState retained;
     private final PauseMeter pauses;
     private final LinearizableReads reads;
     private final LiveBackup backups = new LiveBackup();
@@ -216,6 +217,7 @@ public final class LocalMember {
     /** @param learned addresses at which earlier incarnations have met the group */
     LocalMember(GroupContext host, Owner owner, NetworkPath path, Collection<String> learned) {
         this.owner = owner;
+        this.retained = owner.retained();
         HostSettings.Timing timing = host.settings().timing();
         HostSettings.Bounds bounds = host.settings().bounds();
         long tickNanos = Math.max(1, Math.min(timing.heartbeatNanos(), timing.joinRetryNanos()) / 2);
@@ -243,14 +245,7 @@ public final class LocalMember {
         pacer = new SubmissionPacer(3 * timing.heartbeatNanos());
         driver = new ProtocolDriver(context, epochs, peers, detector, submissions, pacer);
         state = new GroupState(
-                context,
-                applier,
-                epochs,
-                paths,
-                storage,
-                new MissingMembers(peers),
-                owner.retained(),
-                this::updatingModel);
+                context, applier, epochs, paths, storage, new MissingMembers(peers), this::updatingModel);
         pauses = new PauseMeter(context.name(), host.counters().pauses()::add);
         reads = new LinearizableReads(context, state, epochs, submissions);
         votes = new VoteAnswers(context, state, epochs, submissions);
@@ -263,18 +258,20 @@ public final class LocalMember {
         search = new GroupSearch(context, peers, paths, owner.seeds(), learned);
         membership = new Membership(context, state, applier, epochs, driver, peers, submissions);
         heartbeats = new Heartbeats(context, state, peers, sender, detector, storage);
-        crashReports = new CrashReports(context, state, peers, sender, epochs, search::addCandidate, storage);
+        crashReports = new CrashReports(context, state, retained, peers, sender, epochs, search::addCandidate, storage);
         PeerLinks peerLinks = new PeerLinks(peers, sender);
         TransportRedirect redirect = new TransportRedirect(context, state, this::hasSponsor);
         admission = new AdmissionPolicy(context, state, peerLinks);
         replicas = new Replicas(context, state, membership, models, peerLinks, admission::refusal);
-        recovery = new GroupRecovery(context, state, membership, models, storage, peerLinks, replicas, redirect);
-        remainingCopies = new RemainingCopies(context, state, peerLinks, upcalls);
-        joiner = new Joiner(context, state, membership, models, peerLinks, search, recovery, crashReports, redirect);
+        recovery =
+                new GroupRecovery(context, state, retained, membership, models, storage, peerLinks, replicas, redirect);
+        remainingCopies = new RemainingCopies(context, state, retained, peerLinks, upcalls);
+        joiner = new Joiner(
+                context, state, retained, membership, models, peerLinks, search, recovery, crashReports, redirect);
         retention = new LogRetention(context, state, peerLinks);
         sponsor = new Sponsor(
                 context, state, peerLinks, retention, admission, joiner, replicas, crashReports, remainingCopies);
-        merge = new PartitionMerge(context, state, heartbeats::ownSide);
+        merge = new PartitionMerge(context, state, retained, heartbeats::ownSide);
         probe = new PartitionProbe(context, peers, paths, search);
 
         // Changes of the voters, of the stack and of its bundles.
@@ -582,7 +579,6 @@ public final class LocalMember {
 
     /** Does with the state what {@link MemberEnd#fate} says. */
     private void settleState(End end) {
-        RetainedState retained = state.retained();
         if (applier.isApplying() && state.machines().missingModel().isPresent() && retained.isResumed()) {
             // The machines have taken it over, and have stopped in the middle of a block.
             retained.discard();
@@ -608,14 +604,13 @@ public final class LocalMember {
     }
 
     private void keep(boolean isMember) {
-        state.retained().retainAgain(state);
+        retained.retainAgain(state);
         if (isMember) {
-            state.retained().retainAsFallback(state, protocolFailure.isPresent());
+            retained.retainAsFallback(state, protocolFailure.isPresent());
         }
     }
 
     private void rescue(End end, boolean isMember) {
-        RetainedState retained = state.retained();
         if (retained.index() > 0 && !retained.isResumed()) {
             retained.save();
         } else if ((isMember || retained.index() > 0)
@@ -1013,8 +1008,8 @@ public final class LocalMember {
         }
 
         @Override
-        public Optional<EpochLog> openLog(ResolvedStack on, Protocol machine, boolean continues) {
-            return storage.open(on.factory(), on.settings(), machine, continues);
+        public Optional<RecordLog> openLog(ResolvedStack on, Protocol machine, boolean continues) {
+            return storage.open(on.factory(), on.settings(), machine, continues).map(RecordLog.class::cast);
         }
 
         @Override

@@ -29,6 +29,7 @@ import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.DiskInUseException;
 import org.consort.host.state.GroupState;
 import org.consort.host.state.MissingMembers;
+import org.consort.host.state.RetainedState;
 import org.consort.host.storage.LastViewFile;
 import org.consort.host.storage.LogStorage;
 import org.consort.host.wire.CrashReport;
@@ -55,6 +56,7 @@ public final class CrashReports implements MembershipListener {
 
     private final MemberContext context;
     private final GroupState state;
+    private final RetainedState retained;
     private final Peers peers;
     private final FrameSender sender;
     private final Epochs epochs;
@@ -100,6 +102,7 @@ public final class CrashReports implements MembershipListener {
     public CrashReports(
             MemberContext context,
             GroupState state,
+            RetainedState retained,
             Peers peers,
             FrameSender sender,
             Epochs epochs,
@@ -107,6 +110,7 @@ public final class CrashReports implements MembershipListener {
             LogStorage storage) {
         this.context = context;
         this.state = state;
+        this.retained = retained;
         this.peers = peers;
         this.sender = sender;
         this.epochs = epochs;
@@ -609,7 +613,7 @@ public final class CrashReports implements MembershipListener {
     }
 
     private CrashReport markIfRetained(CrashReport last) {
-        return state.retained().index() > 0 ? last.retained() : last;
+        return retained.index() > 0 ? last.retained() : last;
     }
 
     /** This node gives up joining. The others may count it as a member already, but it has taken part in nothing. */
@@ -642,7 +646,7 @@ public final class CrashReports implements MembershipListener {
         // The others may not have heard that this member has left, and would wait for it.
         boolean isAlone = left && state.view().size() == 1;
         Optional<Update> ofProcess = end.filter(CrashReport::isRetained).map(last -> update(last.ofProcess()));
-        ofProcess.ifPresent(update -> state.retained().isReportedAs(key()));
+        ofProcess.ifPresent(update -> retained.isReportedAs(key()));
         context.executors().records().execute(() -> {
             if (isAlone) {
                 reporter.remove(key());

@@ -6,13 +6,13 @@ import org.consort.View;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.context.MembershipListener;
+import org.consort.host.epochs.LogStore;
 import org.consort.host.log.Lineage;
 import org.consort.host.peers.FailureDetector;
 import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
 import org.consort.host.state.GroupState;
-import org.consort.host.storage.LogStorage;
 import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.Heartbeat;
 import org.consort.host.wire.StateCopy;
@@ -46,7 +46,7 @@ public final class Heartbeats implements MembershipListener {
     private final Peers peers;
     private final FrameSender sender;
     private final FailureDetector detector;
-    private final LogStorage storage;
+    private final LogStore storage;
     private final long intervalNanos;
 
     public Heartbeats(
@@ -55,7 +55,7 @@ public final class Heartbeats implements MembershipListener {
             Peers peers,
             FrameSender sender,
             FailureDetector detector,
-            LogStorage storage) {
+            LogStore storage) {
         this.context = context;
         this.state = state;
         this.peers = peers;

@@ -14,6 +14,7 @@ import org.consort.host.context.MembershipListener;
 import org.consort.host.context.MembershipListener.Arrival;
 import org.consort.host.context.MembershipListener.Cause;
 import org.consort.host.epochs.Epochs;
+import org.consort.host.epochs.RecordLog;
 import org.consort.host.epochs.StackValidator;
 import org.consort.host.log.LogApplier;
 import org.consort.host.modules.InstalledProtocol;
@@ -23,7 +24,6 @@ import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
 import org.consort.host.policy.End;
 import org.consort.host.state.GroupState;
-import org.consort.host.storage.EpochLog;
 import org.consort.host.submission.SubmissionQueue;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
@@ -135,7 +135,7 @@ public final class Membership {
     }
 
     /** See {@link Epochs#restart}. */
-    public void resumeProtocol(EpochStart start, Function<Protocol, EpochLog> open) {
+    public void resumeProtocol(EpochStart start, Function<Protocol, RecordLog> open) {
         epochs.restart(state.stack(), start, context.introduction(), open, context.now());
     }
 

@@ -23,6 +23,7 @@ import org.consort.host.policy.RecoveryPolicy;
 import org.consort.host.policy.RecoveryPolicy.Action;
 import org.consort.host.policy.RecoveryPolicy.Decision;
 import org.consort.host.state.GroupState;
+import org.consort.host.state.RetainedState;
 import org.consort.host.wire.Heartbeat;
 import org.consort.host.wire.StateCopy;
 import org.consort.host.wire.StateCopy.Kind;
@@ -49,6 +50,7 @@ public final class PartitionMerge implements MembershipListener {
 
     private final MemberContext context;
     private final GroupState state;
+    private final RetainedState retained;
     private final Supplier<StateCopy> ownSide;
     private final long suspicionNanos;
     private final Map<Long, Long> promises = new HashMap<>();
@@ -62,17 +64,19 @@ public final class PartitionMerge implements MembershipListener {
     private long metNanos;
 
     /** @param ownSide describes this member's side at the time of the call */
-    public PartitionMerge(MemberContext context, GroupState state, Supplier<StateCopy> ownSide) {
+    public PartitionMerge(
+            MemberContext context, GroupState state, RetainedState retained, Supplier<StateCopy> ownSide) {
         this.context = context;
         this.otherGroup = context.conditions().source(Condition.Kind.OTHER_GROUP);
         this.state = state;
+        this.retained = retained;
         this.ownSide = ownSide;
         this.suspicionNanos = context.settings().timing().suspicionNanos();
     }
 
     @Override
     public void joined(View view, Arrival how) {
-        state.retained().drop(view, state.lineage());
+        retained.drop(view, state.lineage());
     }
 
     /** Decides on the reply to a member's heartbeat. */
@@ -130,7 +134,7 @@ public final class PartitionMerge implements MembershipListener {
      * fail before this node has the group's state.
      */
     private void prepareToYield(MemberId other, Heartbeat theirs) {
-        state.retained().retain(state, theirs.line());
+        retained.retain(state, theirs.line());
         List<String> names = new ArrayList<>(state.otherNames());
         names.add(other.name());
         context.notes().wasWith(names);

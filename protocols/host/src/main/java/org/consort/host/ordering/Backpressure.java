@@ -12,7 +12,6 @@ import org.consort.host.policy.End;
 import org.consort.host.runtime.Callbacks;
 import org.consort.host.submission.SubmissionPacer;
 import org.consort.host.submission.SubmissionQueue;
-import org.consort.host.transfer.JoinThrottle;
 import org.consort.host.wire.FrameKind;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * until this member has caught up. Their submission queues then fill up and answer BUSY, while heartbeats, views and the protocol continue.
  * A callback that makes no progress for too long must not block the others: this member then leaves and says why.
  *
- * <p>It also passes on a sponsor's {@link JoinThrottle}, which slows the members down but does not stop them. Snapshots that
+ * <p>It also passes on a sponsor's limit on writes, which slows the members down but does not stop them. Snapshots that
  * run out of memory use the same limit. Group's thread.
  */
 public final class Backpressure {
@@ -95,7 +94,7 @@ public final class Backpressure {
         long bytesPerSecond = limitsForSnapshot
                 ? Math.min(forJoiners, context.settings().bounds().throttleMinBytes())
                 : forJoiners;
-        boolean limits = bytesPerSecond != JoinThrottle.UNLIMITED;
+        boolean limits = bytesPerSecond != SubmissionPacer.UNLIMITED;
         if (limits || limitsWrites) {
             pacer.limit(context.self(), bytesPerSecond, nowNanos);
             sender.toMembers(FrameKind.THROTTLE, new ByteWriter().putLong(bytesPerSecond), nowNanos);
@@ -130,7 +129,7 @@ public final class Backpressure {
     /** After every burst. */
     public void check(long nowNanos) {
         if (!limitsForSnapshot && context.memory().areSnapshotsFull()) {
-            limitWrites(JoinThrottle.UNLIMITED, false, nowNanos);
+            limitWrites(SubmissionPacer.UNLIMITED, false, nowNanos);
         }
         if (lagging ? callbacks.caughtUp() : callbacks.lag()) {
             setLagging(!lagging, nowNanos);

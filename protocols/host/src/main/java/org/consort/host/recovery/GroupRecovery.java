@@ -20,6 +20,7 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.context.MembershipListener;
 import org.consort.host.context.MembershipListener.Arrival;
+import org.consort.host.epochs.RecordLog;
 import org.consort.host.log.EntryFormatter;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.log.LocalSnapshot;
@@ -67,6 +68,7 @@ public final class GroupRecovery implements MembershipListener {
 
     private final MemberContext context;
     private final GroupState state;
+    private final RetainedState retained;
     private final Membership membership;
     private final MemberModels models;
     private final LogStorage storage;
@@ -101,6 +103,7 @@ public final class GroupRecovery implements MembershipListener {
     public GroupRecovery(
             MemberContext context,
             GroupState state,
+            RetainedState retained,
             Membership membership,
             MemberModels models,
             LogStorage storage,
@@ -109,6 +112,7 @@ public final class GroupRecovery implements MembershipListener {
             TransportRedirect redirect) {
         this.context = context;
         this.state = state;
+        this.retained = retained;
         this.membership = membership;
         this.models = models;
         this.storage = storage;
@@ -132,7 +136,7 @@ public final class GroupRecovery implements MembershipListener {
 
     private void read() {
         readDueNanos = Long.MAX_VALUE;
-        new LogReader(context, storage, state.retained())
+        new LogReader(context, storage, retained)
                 .read(found -> found.ifPresentOrElse(this::restore, () -> isReading = false));
     }
 
@@ -154,7 +158,6 @@ public final class GroupRecovery implements MembershipListener {
                 head.epoch(),
                 head.lastIndex(),
                 log.files().bytes());
-        RetainedState retained = state.retained();
         isLogUnread = context.group().isLogUnreadable(head.stack().protocol());
         boolean hasLaterCopy = retained.logFound(head);
         Optional<LocalSnapshot> own = retained.resumable().filter(copy -> hasLaterCopy);
@@ -167,7 +170,7 @@ public final class GroupRecovery implements MembershipListener {
         }
         retained.makeRoom();
         if (hasLaterCopy && isLogUnread && retained.isOnlyInMemory()) {
-            models.restore(retained::restore, spare -> restored(log, state.adoptRetained(spare)), failed);
+            models.restore(retained::restore, spare -> restored(log, retained.completeRestore(state, spare)), failed);
         } else {
             models.restore(
                     machines -> log.snapshot().read(in -> GroupSnapshot.restore(in, machines)),
@@ -178,7 +181,7 @@ public final class GroupRecovery implements MembershipListener {
 
     private void takeOver(LogReader.Found log, LocalSnapshot own, int restored) {
         if (own.handOver(state.machines(), restored)) {
-            state.retained().discard();
+            retained.discard();
             context.counters().add(Count.TRANSFERS_INCREMENTAL_RECEIVED);
             restored(log, state.adopt(own.head()));
         } else {
@@ -187,7 +190,7 @@ public final class GroupRecovery implements MembershipListener {
     }
 
     private void startFromSnapshot() {
-        state.retained().discard();
+        retained.discard();
         context.finish(End.RENEWED, "this node can't continue from the state that it had in memory");
     }
 
@@ -241,7 +244,7 @@ public final class GroupRecovery implements MembershipListener {
         parkedTail = new UndeliveredTail(tail.progress(), GroupState.copyLogEntries(tail));
     }
 
-    private void resume(View view, long lastIndex, Function<Protocol, EpochLog> open) {
+    private void resume(View view, long lastIndex, Function<Protocol, RecordLog> open) {
         replayedIndex = lastIndex;
         viewNanos = context.now();
         membership.resumeProtocol(
@@ -564,7 +567,7 @@ public final class GroupRecovery implements MembershipListener {
 
     /** Ends this member, after {@link #suspendLog}. */
     public void abandonLog() {
-        new LogReader(context, storage, state.retained()).refuseAbandoned();
+        new LogReader(context, storage, retained).refuseAbandoned();
     }
 
     // ---- how far the restart has come
@@ -602,6 +605,6 @@ public final class GroupRecovery implements MembershipListener {
 
     /** What this node has while it is not a member. */
     public StateCopy describe() {
-        return hasLog() ? replicas.own() : state.retained().describe();
+        return hasLog() ? replicas.own() : retained.describe();
     }
 }

@@ -21,6 +21,7 @@ import org.consort.host.policy.RecoveryPolicy.Action;
 import org.consort.host.policy.RecoveryPolicy.Decision;
 import org.consort.host.policy.Unheard;
 import org.consort.host.state.GroupState;
+import org.consort.host.state.RetainedState;
 import org.consort.host.wire.JoinRequest;
 import org.consort.host.wire.StateCopy;
 
@@ -46,6 +47,7 @@ public final class RemainingCopies {
 
     private final MemberContext context;
     private final GroupState state;
+    private final RetainedState retained;
     private final PeerLinks peers;
     private final Listener listener;
     private final Map<String, Asking> asking = new HashMap<>();
@@ -68,9 +70,11 @@ public final class RemainingCopies {
      */
     private record Asking(MemberId id, Set<String> others, StateCopy copy) {}
 
-    public RemainingCopies(MemberContext context, GroupState state, PeerLinks peers, Listener listener) {
+    public RemainingCopies(
+            MemberContext context, GroupState state, RetainedState retained, PeerLinks peers, Listener listener) {
         this.context = context;
         this.state = state;
+        this.retained = retained;
         this.peers = peers;
         this.listener = listener;
         this.round = context.environment().random() >>> 2;
@@ -228,7 +232,7 @@ public final class RemainingCopies {
                                 state.describe(), state.undeliveredTail().progress(), copies())
                         .map(node -> node.getKey() + " has retained more of the log");
         if (better.isPresent()) {
-            state.retained().retain(state, state.view().line());
+            retained.retain(state, state.view().line());
             context.finish(End.EXCLUDED, better.get() + "; this member yields to it and rejoins");
         } else {
             listener.onlyCopiesRemain();

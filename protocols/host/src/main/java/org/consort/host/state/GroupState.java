@@ -16,6 +16,7 @@ import org.consort.View;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.epochs.Epochs;
+import org.consort.host.epochs.LogStore;
 import org.consort.host.epochs.StackValidator;
 import org.consort.host.epochs.StackVote;
 import org.consort.host.log.GroupSnapshot;
@@ -30,7 +31,6 @@ import org.consort.host.modules.MissingProtocol;
 import org.consort.host.modules.ResolvedStack;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.peers.NetworkPaths;
-import org.consort.host.storage.LogStorage;
 import org.consort.host.wire.LogPosition;
 import org.consort.host.wire.StateCopy;
 import org.consort.host.wire.StateCopy.Kind;
@@ -58,9 +58,8 @@ public final class GroupState implements GroupSnapshot.Source {
     private final LogApplier applier;
     private final Epochs epochs;
     private final NetworkPaths paths;
-    private final LogStorage storage;
+    private final LogStore storage;
     private final MissingMembers missing;
-    private final RetainedState retained;
     private final StackVote vote = new StackVote();
     private final Supplier<Optional<String>> updatingModel;
     private final StackValidator validator;
@@ -83,9 +82,8 @@ public final class GroupState implements GroupSnapshot.Source {
             LogApplier applier,
             Epochs epochs,
             NetworkPaths paths,
-            LogStorage storage,
+            LogStore storage,
             MissingMembers missing,
-            RetainedState retained,
             Supplier<Optional<String>> updatingModel) {
         this.context = context;
         this.applier = applier;
@@ -93,7 +91,6 @@ public final class GroupState implements GroupSnapshot.Source {
         this.paths = paths;
         this.storage = storage;
         this.missing = missing;
-        this.retained = retained;
         this.updatingModel = updatingModel;
         this.validator = new StackValidator(context);
         this.transport = mainPath().transport;
@@ -144,7 +141,7 @@ public final class GroupState implements GroupSnapshot.Source {
         return storage.isFailing();
     }
 
-    /** See {@link LogStorage#isLogTooLong}. */
+    /** See {@link LogStore#isLogTooLong}. */
     public boolean isLogTooLong() {
         return storage.isLogTooLong();
     }
@@ -219,7 +216,7 @@ public final class GroupState implements GroupSnapshot.Source {
     }
 
     /** Becomes true when a model finds that this member's state can't be trusted. */
-    AtomicBoolean distrusted() {
+    public AtomicBoolean distrusted() {
         return context.distrusted();
     }
 
@@ -239,11 +236,6 @@ public final class GroupState implements GroupSnapshot.Source {
         vote.write(voteBytes);
         return new GroupSnapshot.Head(
                 epoch(), lastIndex(), namedStack(), view(), voteBytes.toBytes(), duplicates.toBytes(), partials);
-    }
-
-    /** The state that this node keeps while it joins again. */
-    public RetainedState retained() {
-        return retained;
     }
 
     // ---- the view
@@ -417,14 +409,6 @@ public final class GroupState implements GroupSnapshot.Source {
         applier.begin(head.view(), head.lastIndex());
         context.counters().add(Count.TRANSFERS_RECEIVED);
         return Optional.empty();
-    }
-
-    /** Like {@link #adopt}, for machines that were restored from the retained state. */
-    public Optional<String> adoptRetained(GroupSnapshot.Head head) {
-        return machines()
-                .check(VersionLevels.of(head))
-                .or(() -> retained.replayBuffered(machines()))
-                .or(() -> adopt(head));
     }
 
     /** Applies a block that was ordered before this node became a member. Returns the reason if this node can't follow from there. */

@@ -15,6 +15,7 @@ import org.consort.host.log.GroupSnapshot;
 import org.consort.host.log.Lineage;
 import org.consort.host.log.LocalSnapshot;
 import org.consort.host.log.StateMachineLookup;
+import org.consort.host.log.VersionLevels;
 import org.consort.host.runtime.DataDirectory;
 import org.consort.host.runtime.Disk;
 import org.consort.host.storage.LogFiles;
@@ -440,10 +441,14 @@ public final class RetainedState {
         return from.restore(models);
     }
 
-    /** Completes {@link #restore}; see {@link LocalSnapshot#replayBuffered}. */
-    public Optional<String> replayBuffered(StateMachineLookup models) {
+    /** Completes {@link #restore}, as {@link GroupState#adopt} does for another node's state. Returns the reason if that is not possible. */
+    public Optional<String> completeRestore(GroupState into, GroupSnapshot.Head head) {
         LocalSnapshot from = copy;
-        return from == null ? Optional.of("the retained state is gone") : from.replayBuffered(models);
+        return into.machines()
+                .check(VersionLevels.of(head))
+                .or(() ->
+                        from == null ? Optional.of("the retained state is gone") : from.replayBuffered(into.machines()))
+                .or(() -> into.adopt(head));
     }
 
     /**

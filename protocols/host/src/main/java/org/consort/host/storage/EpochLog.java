@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.consort.host.epochs.RecordLog;
 import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.Environment.TaskExecutor;
 import org.consort.host.runtime.FileLostException;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The log on disk of one epoch's protocol machine. Records go to the storage executor in batches, one at a time, so that everything
  * that waits in the meantime needs only one fsync. Nothing is reported as stable before the first snapshot is stable. Group's thread.
  */
-public final class EpochLog {
+public final class EpochLog implements RecordLog {
 
     /** A write that takes longer counts as a failure of the disk. */
     public static final int OVERDUE_SECONDS = 5;
@@ -104,18 +105,6 @@ public final class EpochLog {
         this.writer = new SegmentWriter(folder.disk(), folder.segmentBytes(), folder.lastEpochLog());
     }
 
-    /**
-     * The epoch log of a machine that stores something.
-     *
-     * @throws IllegalStateException if it has none, since its factory said that it keeps no records
-     */
-    public static EpochLog of(@Nullable EpochLog opened) {
-        if (opened == null) {
-            throw new IllegalStateException("the protocol declared that it stores no records");
-        }
-        return opened;
-    }
-
     /** Its number; 0 before its first batch is on disk. */
     public long number() {
         return number;
@@ -180,6 +169,7 @@ public final class EpochLog {
         open = new RecordBatch(generation);
     }
 
+    @Override
     public void store(Frame record) {
         if (record.length() > ProtocolContext.FRAME_LIMIT_BYTES) {
             throw new IllegalArgumentException("a record of " + record.length() + " bytes");
@@ -189,6 +179,7 @@ public final class EpochLog {
         bytes += record.length();
     }
 
+    @Override
     public long sync() {
         requested++;
         isDirty = false;

@@ -10,6 +10,7 @@ import org.consort.Group.Condition.Kind;
 import org.consort.host.context.Conditions;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.epochs.LogStore;
 import org.consort.host.log.EntryFormatter;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.metrics.TimedDisk;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Stores the records of protocol machines on disk: an epoch log for each machine that keeps records, and snapshots for the current one.
  * Group's thread.
  */
-public final class LogStorage implements EpochLog.Owner {
+public final class LogStorage implements LogStore, EpochLog.Owner {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogStorage.class);
 
@@ -131,6 +132,7 @@ public final class LogStorage implements EpochLog.Owner {
     }
 
     /** See {@link LogCompactor#isOutrun}. */
+    @Override
     public boolean isLogTooLong() {
         LogCompactor compactor = present;
         return compactor != null && compactor.isOutrun();
@@ -140,12 +142,14 @@ public final class LogStorage implements EpochLog.Owner {
      * True if what the current machine has sent would survive a crash by now, or never will, since the machine keeps no
      * records.
      */
+    @Override
     public boolean hasBegun() {
         LogCompactor compactor = present;
         return !awaited && (compactor == null || compactor.epochLog().hasBegun());
     }
 
     /** Whether the current machine keeps records, or its next version will. */
+    @Override
     public boolean isDurable() {
         return present != null || awaited;
     }
@@ -318,6 +322,7 @@ public final class LogStorage implements EpochLog.Owner {
         failing.set(trouble.isEmpty() ? "" : "this member's disk is failing: " + trouble);
     }
 
+    @Override
     public boolean isFailing() {
         return failing.isRaised();
     }

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
  * intervals, so the group slows down but does not pause. A request expires unless the sponsor repeats it. Group's thread.
  */
 public final class SubmissionPacer {
+    /** A rate that limits nothing. */
+    public static final long UNLIMITED = Long.MAX_VALUE;
 
     private static final long SECOND = 1_000_000_000L;
     private static final int BLOCKS_PER_SECOND = 200;

@@ -336,13 +336,4 @@ public final class ChunkSender {
         tail.close();
         snapshot.discard();
     }
-
-    /** Closes a spool whose content nobody needs. */
-    public static void discard(Spool spool) {
-        try {
-            spool.close();
-        } catch (IOException e) {
-            LOG.warn("CONSORT-H503 a temporary file of a state transfer can't be deleted", e);
-        }
-    }
 }

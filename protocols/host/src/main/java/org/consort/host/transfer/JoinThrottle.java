@@ -2,6 +2,7 @@ package org.consort.host.transfer;
 
 import java.util.HashMap;
 import java.util.Map;
+import org.consort.host.submission.SubmissionPacer;
 
 /**
  * Decides how fast the log may grow, so that one joiner catches up. The limit is half of the joiner's speed. It begins when the log has grown
@@ -11,7 +12,7 @@ import java.util.Map;
 public final class JoinThrottle {
 
     /** No limit. */
-    public static final long UNLIMITED = Long.MAX_VALUE;
+    public static final long UNLIMITED = SubmissionPacer.UNLIMITED;
 
     private static final long SECOND = 1_000_000_000L;
     private static final long STALL_NANOS = SECOND / 2;

@@ -206,7 +206,7 @@ public final class LogTail {
     }
 
     private void discard(Spool spool) {
-        overflow.executor().execute(() -> ChunkSender.discard(spool));
+        overflow.executor().execute(() -> spool.discard());
     }
 
     /** Where it ends, counted from the end of the snapshot. */

@@ -180,7 +180,7 @@ public final class OutgoingSnapshot extends OutputStream {
         overflow.executor().execute(() -> {
             synchronized (spoolLock) {
                 if (spool != null) {
-                    ChunkSender.discard(spool);
+                    spool.discard();
                     spool = null;
                 }
             }

@@ -10,6 +10,8 @@ import java.util.List;
 import org.consort.host.runtime.DataDirectory;
 import org.consort.host.runtime.PrivateDirectory;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Bytes that are written once and read at any offset: in memory while they are few, then in a temporary file, so that a large
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Spool extends OutputStream {
 
+    private static final Logger LOG = LoggerFactory.getLogger(Spool.class);
     private static final int PIECE_BYTES = 1 << 18;
     private static final int MEMORY_LIMIT_BYTES = 1 << 23;
 
@@ -211,6 +214,15 @@ public final class Spool extends OutputStream {
                 return piece.length > 0;
             }
         };
+    }
+
+    /** Closes a spool whose content nobody needs, and only logs a failure. */
+    public void discard() {
+        try {
+            close();
+        } catch (IOException e) {
+            LOG.warn("CONSORT-H503 a temporary file of a state transfer can't be deleted", e);
+        }
     }
 
     /** Releases memory and file. */

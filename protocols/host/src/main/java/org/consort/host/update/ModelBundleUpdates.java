@@ -458,14 +458,7 @@ public final class ModelBundleUpdates {
         updates.remove(update.slot.number());
         tick();
         upgrade.endWithdrawal(update.slot.name());
-        Spool saved = update.state;
-        context.executors().transfer().execute(() -> {
-            try {
-                saved.close();
-            } catch (IOException e) {
-                LOG.warn("CONSORT-H503 model={} a temporary file can't be deleted", update.slot.name(), e);
-            }
-        });
+        context.executors().transfer().execute(update.state::discard);
     }
 
     /** The member has ended, and its machines have stopped: nothing here uses any version of a model. */
