@@ -8,10 +8,10 @@ module org.consort.host {
 
     // Not an API. consort-junit and consort-testkit use these, usually from the class path.
     exports org.consort.host;
-    exports org.consort.host.models;
-    exports org.consort.host.modules;
-    exports org.consort.host.runtime;
-    exports org.consort.host.security;
+    exports org.consort.host.kernel.models;
+    exports org.consort.host.kernel.modules;
+    exports org.consort.host.base.runtime;
+    exports org.consort.host.base.security;
 
     uses org.consort.spi.model.ModelFactory;
     uses org.consort.spi.protocol.ProtocolFactory;

@@ -25,32 +25,33 @@ class HostStructureTest {
 
     /** From the bottom up. */
     private static final List<String> LAYERS = Stream.of(
-                    ".runtime",
-                    ".wire",
-                    ".policy",
-                    ".security",
-                    ".metrics",
-                    ".network",
-                    ".modules",
-                    ".context",
-                    ".submission",
-                    ".transfer",
-                    ".log",
-                    ".storage",
-                    ".peers",
+                    ".base.runtime",
+                    ".base.wire",
+                    ".base.security",
+                    ".base.metrics",
+                    ".base.network",
+                    ".kernel.modules",
+                    ".kernel.context",
+                    ".kernel.submission",
+                    ".kernel.log",
+                    ".kernel.peers",
+                    ".kernel.epochs",
+                    ".kernel.state",
+                    ".kernel.ordering",
+                    ".kernel.models",
+                    ".kernel.membership",
                     ".direct",
-                    ".epochs",
-                    ".state",
-                    ".ordering",
-                    ".models",
-                    ".discovery",
-                    ".membership",
-                    ".backup",
-                    ".recovery",
-                    ".join",
-                    ".merge",
-                    ".stack",
-                    ".update",
+                    ".admission.policy",
+                    ".admission.transfer",
+                    ".durable.storage",
+                    ".admission.retained",
+                    ".admission.discovery",
+                    ".durable.backup",
+                    ".durable.recovery",
+                    ".admission.join",
+                    ".admission.merge",
+                    ".change.stack",
+                    ".change.update",
                     ".member",
                     "",
                     ".osgi")
@@ -93,7 +94,7 @@ class HostStructureTest {
     }
 
     private static String subpackage(String type) {
-        return type.substring(HOST.length() + 1).replaceFirst("\\..*", "");
+        return type.replaceFirst(".*\\.([a-z]+)\\.[A-Z].*", "$1");
     }
 
     @Test
@@ -117,7 +118,7 @@ class HostStructureTest {
     void a_peer_has_no_public_mutable_field() {
         assertEquals(
                 List.of(),
-                host.get(HOST + ".peers.Peer").getFields().stream()
+                host.get(HOST + ".kernel.peers.Peer").getFields().stream()
                         .filter(field -> field.getModifiers().contains(JavaModifier.PUBLIC)
                                 && !field.getModifiers().contains(JavaModifier.FINAL))
                         .toList());

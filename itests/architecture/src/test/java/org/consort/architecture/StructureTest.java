@@ -67,7 +67,7 @@ class StructureTest {
                         .forEach(machines::add);
             }
             classes.stream()
-                    .filter(type -> type.getPackageName().equals("org.consort.host.policy"))
+                    .filter(type -> type.getPackageName().equals("org.consort.host.admission.policy"))
                     .forEach(machines::add);
         });
 

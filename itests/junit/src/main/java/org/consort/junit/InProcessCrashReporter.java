@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.consort.MemberId;
-import org.consort.host.runtime.CrashReporter;
+import org.consort.host.base.runtime.CrashReporter;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.transport.ChannelRequest;

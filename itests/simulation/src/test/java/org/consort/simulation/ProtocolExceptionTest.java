@@ -19,7 +19,7 @@ import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.StackChangeResult;
 import org.consort.View;
-import org.consort.host.storage.LogFiles;
+import org.consort.host.durable.storage.LogFiles;
 import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
 import org.consort.testkit.check.Event;

@@ -24,7 +24,7 @@ import org.consort.database.KeyRange;
 import org.consort.database.LockHandle;
 import org.consort.database.Transaction;
 import org.consort.database.TransactionStep;
-import org.consort.host.runtime.Environment;
+import org.consort.host.base.runtime.Environment;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -19,7 +19,7 @@ import org.consort.Messenger;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.Registration;
-import org.consort.host.runtime.Listeners;
+import org.consort.host.base.runtime.Listeners;
 import org.consort.spi.ClientScope;
 import org.consort.spi.ValueFuture;
 import org.jspecify.annotations.Nullable;

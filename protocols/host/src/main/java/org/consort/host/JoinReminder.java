@@ -3,7 +3,7 @@ package org.consort.host;
 import java.io.PrintStream;
 import java.util.concurrent.TimeUnit;
 import org.consort.Group;
-import org.consort.host.runtime.Environment;
+import org.consort.host.base.runtime.Environment;
 import org.slf4j.LoggerFactory;
 
 /** Prints why a node waits for its group, where there is no SLF4J provider and therefore no log. */

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.Registration;
-import org.consort.host.runtime.Environment;
+import org.consort.host.base.runtime.Environment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.StackChangeResult;
+import org.consort.host.base.security.SecurityLevel;
 import org.consort.host.member.LocalMember;
-import org.consort.host.security.SecurityLevel;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.View;
-import org.consort.host.runtime.JvmEnvironment;
+import org.consort.host.base.runtime.JvmEnvironment;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

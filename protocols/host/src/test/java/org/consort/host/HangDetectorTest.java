@@ -11,7 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.consort.Group.State;
 import org.consort.MemberId;
-import org.consort.host.modules.ProtocolGuard;
+import org.consort.host.kernel.modules.ProtocolGuard;
 import org.consort.spi.Settings;
 import org.consort.spi.protocol.ProtocolContext;
 import org.junit.jupiter.api.Test;

@@ -12,7 +12,7 @@ import org.consort.GroupListener;
 import org.consort.Message;
 import org.consort.Receipt;
 import org.consort.View;
-import org.consort.host.wire.CrashReport;
+import org.consort.host.base.wire.CrashReport;
 import org.consort.spi.ByteWriter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.consort.Group;
-import org.consort.host.wire.FrameKind;
+import org.consort.host.base.wire.FrameKind;
 import org.junit.jupiter.api.Test;
 
 /** What a member shows while a sponsor limits its writes. */

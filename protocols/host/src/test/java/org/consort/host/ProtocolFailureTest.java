@@ -21,7 +21,7 @@ import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.StackChangeResult;
 import org.consort.View;
-import org.consort.host.modules.InstalledProtocol;
+import org.consort.host.kernel.modules.InstalledProtocol;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Settings;
 import org.consort.spi.model.ModelFactory;
@@ -286,7 +286,7 @@ class ProtocolFailureTest {
     @ValueSource(strings = {"GuardedProtocol", "GuardedContext", "InstalledProtocol"})
     void a_wrapper_passes_on_every_method(String wrapper) throws ClassNotFoundException {
         for (Method method :
-                Class.forName("org.consort.host.modules." + wrapper).getMethods()) {
+                Class.forName("org.consort.host.kernel.modules." + wrapper).getMethods()) {
             assertFalse(method.isDefault(), method.getName());
         }
     }

@@ -9,11 +9,11 @@ import java.util.Set;
 import org.consort.Group;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.host.admission.retained.RemainingCopies;
+import org.consort.host.base.wire.JoinRequest;
+import org.consort.host.base.wire.LogPosition;
+import org.consort.host.base.wire.StateCopy;
 import org.consort.host.member.MemberParts;
-import org.consort.host.recovery.RemainingCopies;
-import org.consort.host.wire.JoinRequest;
-import org.consort.host.wire.LogPosition;
-import org.consort.host.wire.StateCopy;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -15,7 +15,7 @@ import org.consort.Force;
 import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.StackChangeResult;
-import org.consort.host.wire.CrashReport;
+import org.consort.host.base.wire.CrashReport;
 import org.consort.internal.FileTrees;
 import org.junit.jupiter.api.Test;
 

@@ -11,7 +11,7 @@ import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
-import org.consort.host.wire.ViewCodec;
+import org.consort.host.base.wire.ViewCodec;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;

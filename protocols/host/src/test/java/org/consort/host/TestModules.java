@@ -3,7 +3,7 @@ package org.consort.host;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.consort.host.modules.ModuleRegistry;
+import org.consort.host.kernel.modules.ModuleRegistry;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;

@@ -17,12 +17,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.consort.Registration;
-import org.consort.host.runtime.CrashReporter;
-import org.consort.host.runtime.DataDirectory;
-import org.consort.host.runtime.Disk;
-import org.consort.host.runtime.Environment;
-import org.consort.host.runtime.Environment.TaskExecutor;
-import org.consort.host.runtime.JvmDisk;
+import org.consort.host.base.runtime.CrashReporter;
+import org.consort.host.base.runtime.DataDirectory;
+import org.consort.host.base.runtime.Disk;
+import org.consort.host.base.runtime.Environment;
+import org.consort.host.base.runtime.Environment.TaskExecutor;
+import org.consort.host.base.runtime.JvmDisk;
 import org.consort.spi.MemoryShare;
 
 /** A simulated network for tests: one queue of events, virtual time, links that can be cut. Everything runs on the caller's thread. */

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.consort.MemberId;
-import org.consort.host.wire.FrameKind;
+import org.consort.host.base.wire.FrameKind;
 import org.consort.spi.Frame;
 import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;

@@ -2,7 +2,7 @@ package org.consort.testkit.abstraction;
 
 import java.util.Map;
 import org.consort.Outcome;
-import org.consort.host.models.ModelProxy;
+import org.consort.host.kernel.models.ModelProxy;
 
 /**
  * The object that users hold of a model, for tests of bundle updates without a group. It uses the host's own proxy.

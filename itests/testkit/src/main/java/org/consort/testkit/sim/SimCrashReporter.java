@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.consort.MemberId;
-import org.consort.host.runtime.CrashReporter;
+import org.consort.host.base.runtime.CrashReporter;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 

@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.consort.host.runtime.Disk;
-import org.consort.host.runtime.DiskInUseException;
-import org.consort.host.runtime.FileLostException;
+import org.consort.host.base.runtime.Disk;
+import org.consort.host.base.runtime.DiskInUseException;
+import org.consort.host.base.runtime.FileLostException;
 
 /**
  * A node's disk, which outlives its processes. What is not forced may be lost, or torn at any byte, when the power fails; when only the process dies,

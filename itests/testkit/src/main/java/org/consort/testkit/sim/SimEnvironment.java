@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Registration;
-import org.consort.host.runtime.CrashReporter;
-import org.consort.host.runtime.DataDirectory;
-import org.consort.host.runtime.Disk;
-import org.consort.host.runtime.Environment;
+import org.consort.host.base.runtime.CrashReporter;
+import org.consort.host.base.runtime.DataDirectory;
+import org.consort.host.base.runtime.Disk;
+import org.consort.host.base.runtime.Environment;
 
 /** The environment of a simulated process: simulated threads, virtual time, seeded randomness. */
 final class SimEnvironment implements Environment {

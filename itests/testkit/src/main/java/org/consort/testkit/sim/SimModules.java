@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.consort.Group;
 import org.consort.host.ConsortNode;
-import org.consort.host.modules.ModuleRegistry;
+import org.consort.host.kernel.modules.ModuleRegistry;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;

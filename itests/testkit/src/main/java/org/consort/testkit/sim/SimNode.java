@@ -20,7 +20,7 @@ import org.consort.Receipt;
 import org.consort.View;
 import org.consort.VoterId;
 import org.consort.host.ConsortNode;
-import org.consort.host.security.SecurityLevel;
+import org.consort.host.base.security.SecurityLevel;
 import org.consort.spi.model.ModelFactory;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.check.SubmissionTag;

@@ -5,8 +5,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.consort.host.security.GroupSecurity;
-import org.consort.host.security.SecuritySettings;
+import org.consort.host.base.security.GroupSecurity;
+import org.consort.host.base.security.SecuritySettings;
 import org.consort.spi.Settings;
 import org.consort.spi.transport.Transport;
 

@@ -1,8 +1,8 @@
 package org.consort.host.direct;
 
 import java.util.function.Consumer;
-import org.consort.host.transfer.CongestionWindow;
-import org.consort.host.wire.FrameKind;
+import org.consort.host.base.network.CongestionWindow;
+import org.consort.host.base.wire.FrameKind;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 

@@ -3,7 +3,7 @@ package org.consort.host.direct;
 import static java.util.Objects.requireNonNull;
 
 import java.nio.ByteBuffer;
-import org.consort.host.submission.SlabPool;
+import org.consort.host.kernel.submission.SlabPool;
 import org.consort.spi.Frame;
 import org.consort.spi.Slab;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package org.consort.host.member;
 
-import org.consort.host.context.MemberContext;
-import org.consort.host.context.MemberContext.Phase;
-import org.consort.host.runtime.InvariantViolation;
+import org.consort.host.base.runtime.InvariantViolation;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.context.MemberContext.Phase;
 
 /**
  * The event loop of the group's thread. It handles frames and events as they arrive. At the end of each burst it sends

@@ -1,15 +1,15 @@
 package org.consort.host.member;
 
 import org.consort.View;
-import org.consort.host.context.MemberContext;
-import org.consort.host.context.MembershipListener;
-import org.consort.host.epochs.Epochs;
-import org.consort.host.peers.NetworkPaths;
-import org.consort.host.peers.Peer;
-import org.consort.host.peers.Peers;
-import org.consort.host.storage.LogStorage;
-import org.consort.host.update.ProtocolBundleUpdate;
-import org.consort.host.wire.Heartbeat;
+import org.consort.host.base.wire.Heartbeat;
+import org.consort.host.change.update.ProtocolBundleUpdate;
+import org.consort.host.durable.storage.LogStorage;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.context.MembershipListener;
+import org.consort.host.kernel.epochs.Epochs;
+import org.consort.host.kernel.peers.NetworkPaths;
+import org.consort.host.kernel.peers.Peer;
+import org.consort.host.kernel.peers.Peers;
 
 /** Releases what past epochs have left behind, once no member needs it any more. Group's thread. */
 final class EpochCleanup implements MembershipListener {

@@ -2,12 +2,12 @@ package org.consort.host.member;
 
 import java.util.function.Supplier;
 import org.consort.Outcome.Reason;
-import org.consort.host.context.MemberContext;
-import org.consort.host.context.MemberContext.Phase;
-import org.consort.host.policy.End;
-import org.consort.host.policy.MemberEnd;
-import org.consort.host.state.GroupState;
-import org.consort.host.submission.SubmissionQueue;
+import org.consort.host.admission.policy.MemberEnd;
+import org.consort.host.kernel.context.End;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.context.MemberContext.Phase;
+import org.consort.host.kernel.state.GroupState;
+import org.consort.host.kernel.submission.SubmissionQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -7,18 +7,18 @@ import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.Group.Condition.Kind;
 import org.consort.View;
-import org.consort.host.context.Conditions;
-import org.consort.host.context.MemberContext;
-import org.consort.host.context.MemberContext.Phase;
-import org.consort.host.context.MembershipListener;
-import org.consort.host.ordering.OrderingWatchdog;
-import org.consort.host.state.GroupState;
+import org.consort.host.kernel.context.Conditions;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.context.MemberContext.Phase;
+import org.consort.host.kernel.context.MembershipListener;
+import org.consort.host.kernel.ordering.OrderingWatchdog;
+import org.consort.host.kernel.state.GroupState;
 import org.consort.spi.protocol.VoterSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Derives what users see, the {@link org.consort.host.context.GroupStatus}, from the changes of the membership.
+ * Derives what users see, the {@link org.consort.host.kernel.context.GroupStatus}, from the changes of the membership.
  * The parts raise their {@link Conditions} themselves. Group's thread.
  */
 final class StatusReporter implements MembershipListener {

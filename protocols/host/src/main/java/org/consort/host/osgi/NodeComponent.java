@@ -10,7 +10,7 @@ import org.consort.GroupSettings;
 import org.consort.Node;
 import org.consort.NodeSettings;
 import org.consort.host.ConsortNode;
-import org.consort.host.runtime.JvmEnvironment;
+import org.consort.host.base.runtime.JvmEnvironment;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;

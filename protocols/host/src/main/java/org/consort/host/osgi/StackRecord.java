@@ -20,7 +20,7 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.consort.ProtocolStack;
-import org.consort.host.runtime.PrivateDirectory;
+import org.consort.host.base.runtime.PrivateDirectory;
 import org.consort.spi.Settings;
 
 /**

@@ -1,6 +1,6 @@
 package org.consort.host.member;
 
-import org.consort.host.recovery.RemainingCopies;
+import org.consort.host.admission.retained.RemainingCopies;
 
 /** Gives tests in other packages the parts that a member does not publish. */
 public final class MemberParts {

@@ -1,0 +1,71 @@
+package org.consort.host.base.security;
+
+import java.security.GeneralSecurityException;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.Param;
+import org.openjdk.jmh.annotations.Scope;
+import org.openjdk.jmh.annotations.Setup;
+import org.openjdk.jmh.annotations.State;
+
+/** One frame sealed and opened, and what the JVM's cipher takes for that alone. */
+@State(Scope.Thread)
+public class SealedFrames {
+
+    /** The size of each frame. */
+    @Param({"1024", "65536"})
+    private int bytes;
+
+    private final byte[] key = new byte[KeyExchange.KEY_BYTES];
+    private final byte[] nonce = new byte[12];
+    private byte[] frame;
+    private FrameCipher[] encrypted;
+    private FrameCipher[] authenticated;
+    private Cipher cipher;
+
+    private FrameCipher[] ends(SecurityLevel.Kind kind) {
+        return new FrameCipher[] {new FrameCipher(key, kind), new FrameCipher(key, kind)};
+    }
+
+    /** Makes both ends of a link at each level. */
+    @Setup
+    public void link() throws GeneralSecurityException {
+        frame = new byte[bytes + FrameCipher.TAG_BYTES];
+        encrypted = ends(SecurityLevel.Kind.ENCRYPTED);
+        authenticated = ends(SecurityLevel.Kind.AUTHENTICATED);
+        cipher = Cipher.getInstance("AES/GCM/NoPadding");
+    }
+
+    private void pass(FrameCipher[] link) {
+        link[0].seal(frame, bytes);
+        if (!link[1].open(frame, frame.length)) {
+            throw new IllegalStateException("a frame did not open");
+        }
+    }
+
+    /** At the level {@code encrypted}. */
+    @Benchmark
+    public void encrypted() {
+        pass(encrypted);
+    }
+
+    /** At the level {@code authenticated}. */
+    @Benchmark
+    public void authenticated() {
+        pass(authenticated);
+    }
+
+    /** AES-GCM encryption and decryption, without any code of Consort. */
+    @Benchmark
+    public int cipherAlone() throws GeneralSecurityException {
+        nonce[0]++;
+        SecretKeySpec secret = new SecretKeySpec(key, "AES");
+        GCMParameterSpec parameters = new GCMParameterSpec(Byte.SIZE * FrameCipher.TAG_BYTES, nonce);
+        cipher.init(Cipher.ENCRYPT_MODE, secret, parameters);
+        int sealed = cipher.doFinal(frame, 0, bytes, frame, 0);
+        cipher.init(Cipher.DECRYPT_MODE, secret, parameters);
+        return cipher.doFinal(frame, 0, sealed, frame, 0);
+    }
+}

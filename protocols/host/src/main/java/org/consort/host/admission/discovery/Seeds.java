@@ -1,0 +1,361 @@
+package org.consort.host.admission.discovery;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BinaryOperator;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.consort.MemberId;
+import org.consort.host.admission.policy.RecoveryPolicy;
+import org.consort.host.admission.policy.Unheard;
+import org.consort.host.admission.policy.Unheard.Doubt;
+import org.consort.host.base.wire.StateCopy;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
+
+/**
+ * What a node that looks for its group knows about each address: who is there, or why nobody is. That is the input of the {@link
+ * RecoveryPolicy}. Group's thread.
+ */
+public final class Seeds {
+
+    static final int LIMIT = 256;
+
+    /** What is known of an address in this round. */
+    public enum Status {
+        /** Not answered yet. */
+        OPEN,
+        /** A node that takes part in the group, or wants to; to be asked. */
+        FOUND,
+        /** A node that is not in the group either. */
+        NOT_IN,
+        /** Nothing listens there. */
+        NOBODY,
+        /** This node itself. */
+        SELF,
+        /** No answer: the group may be there. */
+        SILENT,
+        /** A member that has refused for now. */
+        TURNED_AWAY
+    }
+
+    /** One address. */
+    public static final class Seed {
+        final String address;
+        Status status = Status.OPEN;
+        public Optional<MemberId> id = Optional.empty();
+        String why = "";
+        /** What an operator has to correct; empty if that is not known. */
+        String remedy = "";
+        /** Whether the node there has refused this one until an operator changes something. */
+        boolean isRefusing;
+
+        int missed;
+        /** Names of the nodes that may have the group's state, as the node there says. */
+        public List<String> others = List.of();
+        /** Whether this node has ever reached itself at this address, however the address is written. */
+        boolean isThisNode;
+        /** See {@link org.consort.host.base.wire.JoinRequest#round}. */
+        public long round;
+        /** What the node there has of the group's state. */
+        public StateCopy copy = StateCopy.NONE;
+        /** Whether silence at this address is ignored: a member of the last view was there, and may have moved. */
+        boolean mayHaveMoved;
+
+        Seed(String address) {
+            this.address = address;
+        }
+
+        boolean isGone() {
+            return missed >= ROUNDS_UNTIL_GONE;
+        }
+
+        public void update(Status now, String because) {
+            missed = now == Status.SILENT || now == Status.NOBODY ? missed + 1 : 0;
+            status = now;
+            why = because;
+            remedy = "";
+            isRefusing = false;
+        }
+
+        /** The node there refuses this one until an operator changes something. */
+        public void refuse(String because) {
+            update(Status.TURNED_AWAY, because);
+            isRefusing = true;
+        }
+    }
+
+    private static final int ROUNDS_UNTIL_GONE = 5;
+
+    private final Map<String, Seed> all = new LinkedHashMap<>();
+    private final Supplier<List<String>> own;
+    private final String self;
+    private final int quorum;
+    private List<String> configured = List.of();
+
+    /** Whether the last round may have missed the group. */
+    private boolean hidden;
+    /** Whether another node was told in this round that this one does not found the group. */
+    private boolean declined;
+
+    private Map<String, String> missing = Map.of();
+
+    /**
+     * @param own the addresses of this node
+     * @param self this node's name
+     * @param quorum where seeds are looked up: how many nodes must have met before one founds the group; else 0
+     */
+    Seeds(Supplier<List<String>> own, String self, int quorum) {
+        this.own = own;
+        this.self = self;
+        this.quorum = quorum;
+    }
+
+    /** The addresses to ask by configuration, and the sources that gave none, with the reason. */
+    void configure(List<String> addresses, Map<String, String> sourcesMissing) {
+        configured = addresses;
+        missing = sourcesMissing;
+        addresses.forEach(this::learn);
+    }
+
+    /** Adds an address where the group may be, if it is new. */
+    Optional<Seed> learn(String address) {
+        if (address.isEmpty() || all.containsKey(address)) {
+            return Optional.empty();
+        }
+        if (all.size() >= LIMIT) {
+            all.values().stream()
+                    .filter(seed -> seed.mayHaveMoved && seed.isGone())
+                    .max(Comparator.comparingInt(seed -> seed.missed))
+                    .ifPresent(gone -> all.remove(gone.address));
+        }
+        if (all.size() >= LIMIT) {
+            return Optional.empty();
+        }
+        Seed made = new Seed(address);
+        all.put(address, made);
+        return Optional.of(made);
+    }
+
+    /** Adds an address where a member of the last view was, or a node that has asked this one. */
+    Optional<Seed> addCandidate(String address) {
+        Optional<Seed> made = learn(address);
+        made.ifPresent(seed -> seed.mayHaveMoved = true);
+        return made;
+    }
+
+    /** No node was reached at this address in this round, but now the node there has asked this one. */
+    Optional<Seed> askAgain(String address) {
+        return at(address)
+                .filter(seed -> seed.status == Status.NOBODY || seed.status == Status.SILENT)
+                .map(seed -> {
+                    seed.status = Status.OPEN;
+                    return seed;
+                });
+    }
+
+    /** The addresses that were not silent when last asked. */
+    Stream<Seed> responsive() {
+        return all.values().stream().filter(seed -> seed.missed == 0);
+    }
+
+    Collection<Seed> all() {
+        return all.values();
+    }
+
+    /**
+     * The addresses to pass on to other nodes: those configured here, and those that were not silent when last asked.
+     * If nodes passed on any others, they would never forget the address of a node that is gone.
+     */
+    Stream<Seed> shareable() {
+        return all.values().stream().filter(seed -> seed.missed == 0 || configured.contains(seed.address));
+    }
+
+    Optional<Seed> at(String address) {
+        return Optional.ofNullable(all.get(address));
+    }
+
+    Optional<Seed> of(MemberId id) {
+        return all.values().stream()
+                .filter(seed -> seed.id.isPresent() && seed.id.get().equals(id))
+                .findFirst();
+    }
+
+    /** Starts a new round, in which every address is asked again. */
+    void newRound() {
+        declined = false;
+        // Where seeds are looked up, addresses change: those of nodes that are gone must not block the founding of the
+        // group forever.
+        all.values()
+                .removeIf(seed ->
+                        seed.isGone() && quorum > 0 && !seed.mayHaveMoved && !configured.contains(seed.address));
+        List<String> here = own.get();
+        all.values().forEach(seed -> {
+            seed.status = here.contains(seed.address) ? Status.SELF : Status.OPEN;
+            seed.id = Optional.empty();
+            seed.others = List.of();
+            seed.copy = StateCopy.NONE;
+        });
+    }
+
+    /** No node was reached at an address. */
+    void refused(String address, ConnectFailure refusal, String why) {
+        // An earlier dial may fail after a later one has succeeded.
+        at(address).filter(seed -> seed.id.isEmpty()).ifPresent(seed -> {
+            switch (refusal) {
+                case NOBODY -> seed.update(Status.NOBODY, "nobody there");
+                case NO_SUCH_GROUP -> seed.update(Status.NOT_IN, "a node that is not in this group");
+                case SELF -> {
+                    seed.update(Status.SELF, "this node");
+                    seed.isThisNode = true;
+                }
+                case SAME_NAME -> seed.refuse("a node with the same name as this node: give each node a unique name");
+                case SILENT, OTHER_MEMBER, INCOMPATIBLE, DENIED, NO_ADDRESS -> {
+                    seed.update(Status.SILENT, why);
+                    seed.remedy = remedy(refusal);
+                }
+            }
+        });
+    }
+
+    private static String remedy(ConnectFailure refusal) {
+        return switch (refusal) {
+            case NO_ADDRESS -> "correct the setting 'seeds': the group may be at a misspelled address";
+            case DENIED -> "give this node the same 'security' setting and secrets as that node, and restart it";
+            case INCOMPATIBLE ->
+                "use the port of a node's transport in 'seeds', not its HTTP port, and use the same Consort"
+                        + " version and TLS settings on all nodes";
+            default -> "";
+        };
+    }
+
+    /** The first answer of this round that needs an operator, with its address; empty if there is none. */
+    public Optional<String> misconfiguration() {
+        return all.values().stream()
+                .filter(seed -> seed.isRefusing || !seed.remedy.isEmpty())
+                .findFirst()
+                .map(seed -> seed.address + ": " + seed.why + (seed.remedy.isEmpty() ? "" : "; " + seed.remedy));
+    }
+
+    /** True if every address has answered, or will not in this round. */
+    boolean roundOver() {
+        return all.values().stream().noneMatch(seed -> seed.status == Status.OPEN || seed.status == Status.FOUND);
+    }
+
+    /** The copies that were found in this round, by the name of the node, or by its address if the name is not known. */
+    public Map<String, StateCopy> copies() {
+        Map<String, StateCopy> copies = new HashMap<>();
+        for (Seed seed : all.values()) {
+            // A node that refuses this one may have the group, even if it has not said so.
+            StateCopy copy =
+                    seed.status == Status.TURNED_AWAY ? new StateCopy(StateCopy.Kind.LOG, true, 0, 0, 0) : seed.copy;
+            String name = seed.id
+                    .map(MemberId::name)
+                    .filter(other -> !other.equals(self))
+                    .orElse(seed.address);
+            copies.merge(name, copy, BinaryOperator.maxBy(Comparator.comparing(StateCopy::kind)));
+        }
+        return copies;
+    }
+
+    /** Called at the end of a round. Returns these nodes and those that other nodes remember, unless they have answered, and adds to these doubts. */
+    public Unheard unheard(Set<String> former, Set<Doubt> known) {
+        Set<String> names = new TreeSet<>(former);
+        all.values().forEach(seed -> names.addAll(seed.others));
+        names.remove(self);
+        others().forEach(names::remove);
+        Set<Doubt> doubts = new TreeSet<>(known);
+        boolean isSilent = !missing.isEmpty()
+                || all.values().stream()
+                        .anyMatch(seed -> seed.status == Status.SILENT && !(seed.mayHaveMoved && seed.isGone()));
+        hidden = isSilent || !names.isEmpty();
+        if (isSilent || declined) {
+            doubts.add(Doubt.SILENT_SEED);
+        }
+        if (others().size() + 1 < quorum) {
+            doubts.add(Doubt.TOO_FEW_NODES);
+        }
+        return new Unheard(names, doubts);
+    }
+
+    /** Whether this node may found the group if it does not exist. */
+    public boolean isFirst() {
+        if (quorum > 0) {
+            return others().stream().allMatch(name -> self.compareTo(name) < 0);
+        }
+        return configured.isEmpty()
+                || own.get().contains(configured.get(0))
+                || at(configured.get(0)).filter(seed -> seed.isThisNode).isPresent();
+    }
+
+    /**
+     * Answers another node that asks whether this node would found the group. The other node relies on a "no" for a
+     * while, so this node then needs another round.
+     */
+    public boolean mayFound() {
+        boolean first = quorum == 0 && isFirst();
+        declined |= first && hidden;
+        return first && !hidden;
+    }
+
+    /** Names of the nodes that are not in the group either. */
+    public List<String> others() {
+        return all.values().stream()
+                .filter(seed -> seed.status == Status.NOT_IN)
+                .flatMap(seed -> seed.id.stream())
+                .map(MemberId::name)
+                .distinct()
+                .toList();
+    }
+
+    /** Why the group was not found yet, for the operator: the answers, what to correct if that is known, and the given reason. */
+    public String explain(String why) {
+        String answers = Stream.concat(
+                        missing.entrySet().stream(),
+                        all.values().stream()
+                                .filter(seed -> seed.status != Status.SELF)
+                                .map(seed -> Map.entry(seed.address, seed.why.isEmpty() ? "no answer yet" : seed.why)))
+                .map(each -> each.getKey() + ": " + each.getValue())
+                .collect(Collectors.joining("; "));
+        String count = quorum == 0 ? "" : (others().size() + 1) + " of " + quorum + " nodes have met; ";
+        Optional<String> remedy = all.values().stream()
+                .map(seed -> seed.remedy)
+                .filter(text -> !text.isEmpty())
+                .findFirst();
+        return "no member found yet: " + (answers.isEmpty() ? "no other seed" : answers) + "; " + count
+                + remedy.map(text -> text + "; ").orElse("") + why;
+    }
+
+    /**
+     * Advice for a group whose state is lost. It names {@code found=always} only if no node has answered: otherwise several nodes would print it, and
+     * an operator who followed them all could found several groups.
+     */
+    public String lostStateAdvice() {
+        return quorum > 0
+                        || all.values().stream()
+                                .anyMatch(seed -> seed.status == Status.NOT_IN || !seed.remedy.isEmpty())
+                ? ". If the missing nodes never return, see 'Starting over with an empty group' in docs/operations/blocked-groups.md"
+                : ". If the missing nodes never return, set found=always on one node; the group then starts empty, without its old state";
+    }
+
+    /** Says which node founds the group, if this one is not {@linkplain #isFirst the first}. */
+    public String founder() {
+        if (quorum > 0) {
+            return "the node whose name sorts first founds the group, once every address has answered";
+        }
+        String first = configured.get(0);
+        return at(first).filter(seed -> seed.status == Status.NOT_IN).isPresent()
+                ? "the first seed, " + first
+                        + ", founds the group once all of its seeds have answered, provided that it"
+                        + " is first in its own list: give all nodes the same seeds in the same order"
+                : "this node is not the first seed, so it does not found the group: start " + first
+                        + ", or correct 'seeds' if no node should be at that address" + lostStateAdvice();
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * Finds the nodes of a group through its seeds, and decides whether this node may found the group.
+ *
+ * <p>Read {@link org.consort.host.admission.discovery.GroupSearch} first.
+ */
+@NullMarked
+package org.consort.host.admission.discovery;
+
+import org.jspecify.annotations.NullMarked;

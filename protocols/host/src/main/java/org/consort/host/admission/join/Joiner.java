@@ -1,0 +1,512 @@
+package org.consort.host.admission.join;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Force;
+import org.consort.MemberId;
+import org.consort.Outcome;
+import org.consort.ProtocolStack;
+import org.consort.StackChangeResult;
+import org.consort.View;
+import org.consort.host.admission.discovery.GroupSearch;
+import org.consort.host.admission.discovery.Seeds.Seed;
+import org.consort.host.admission.discovery.Seeds.Status;
+import org.consort.host.admission.policy.RecoveryPolicy;
+import org.consort.host.admission.policy.RecoveryPolicy.Action;
+import org.consort.host.admission.policy.RecoveryPolicy.Decision;
+import org.consort.host.admission.policy.Unheard;
+import org.consort.host.admission.policy.Unheard.Doubt;
+import org.consort.host.admission.retained.CrashReports;
+import org.consort.host.admission.retained.LocalSnapshot;
+import org.consort.host.admission.retained.RetainedState;
+import org.consort.host.base.metrics.GroupCounters.Count;
+import org.consort.host.base.network.EarlyFrames;
+import org.consort.host.base.network.NetworkPath;
+import org.consort.host.base.network.TransportAddress;
+import org.consort.host.base.wire.FrameKind;
+import org.consort.host.base.wire.Heartbeat;
+import org.consort.host.base.wire.JoinRequest;
+import org.consort.host.base.wire.JoinResponse;
+import org.consort.host.base.wire.StateCopy;
+import org.consort.host.durable.backup.BackupRestore;
+import org.consort.host.durable.recovery.GroupRecovery;
+import org.consort.host.durable.recovery.TransportRedirect;
+import org.consort.host.kernel.context.End;
+import org.consort.host.kernel.context.HostSettings.Found;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.context.MemberContext.Phase;
+import org.consort.host.kernel.log.GroupSnapshot;
+import org.consort.host.kernel.membership.Membership;
+import org.consort.host.kernel.membership.PeerLinks;
+import org.consort.host.kernel.models.MemberModels;
+import org.consort.host.kernel.state.GroupState;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.transport.ChannelHandler;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings this node into its group. The steps follow each other in this file:
+ *
+ * <ol>
+ *   <li><b>Search.</b> {@link GroupSearch} dials the seeds, and this node sends a join request to each node that it meets.
+ *   <li><b>Answer.</b> A member accepts the node and becomes its {@link Sponsor}, or says why not. {@link AdmissionPolicy} has the rules.
+ *   <li><b>Transfer.</b> {@link StateReceiver} receives a snapshot, and then the entries that were ordered since.
+ *   <li><b>Ready.</b> The node has caught up and has links with all members. Its sponsor has the protocol admit it.
+ *   <li><b>View.</b> The node applies the view that contains it, and starts its protocol.
+ * </ol>
+ *
+ * <p>If a round of the search finds no member, the {@link RecoveryPolicy} may let the node found the group, or continue it with {@link
+ * RetainedStateRestart}. If a step fails, the search begins again. Group's thread.
+ */
+public final class Joiner {
+    private static final Logger LOG = LoggerFactory.getLogger(Joiner.class);
+    private static final int LEVEL_PAUSE_FACTOR = 25;
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final RetainedState retained;
+    private final Membership membership;
+    private final MemberModels models;
+    private final PeerLinks peers;
+    private final GroupSearch search;
+    private final GroupRecovery recovery;
+    private final CrashReports crashReports;
+    private final TransportRedirect redirect;
+    private final RetainedStateRestart retainedRestart;
+    private final BackupRestore backup;
+    private @Nullable StateReceiver receiver;
+    private Optional<String> denied = Optional.empty();
+    private int stalls;
+    private boolean isCatchingUp;
+
+    public Joiner(
+            MemberContext context,
+            GroupState state,
+            RetainedState retained,
+            Membership membership,
+            MemberModels models,
+            PeerLinks peers,
+            GroupSearch search,
+            GroupRecovery recovery,
+            CrashReports crashReports,
+            TransportRedirect redirect) {
+        this.context = context;
+        this.state = state;
+        this.retained = retained;
+        this.membership = membership;
+        this.models = models;
+        this.peers = peers;
+        this.search = search;
+        this.recovery = recovery;
+        this.crashReports = crashReports;
+        this.redirect = redirect;
+        this.retainedRestart = new RetainedStateRestart(context, state, retained, membership, models, search, redirect);
+        this.backup = new BackupRestore(context, state, membership, models);
+    }
+
+    // ---- 1. search
+
+    /** Called at every tick while this node is not a member, and when a link comes up. */
+    public void tick(long nowNanos) {
+        if (recovery.isReading() || crashReports.isReading()) {
+            return;
+        }
+        StateReceiver coming = receiver;
+        if (coming != null) {
+            coming.tick(nowNanos);
+        } else if (!isRestoring()) {
+            if (recovery.hasLog()) {
+                state.memberAddresses().forEach(search::addCandidate);
+            }
+            search.tick(nowNanos);
+            askNext(nowNanos);
+            endRound(nowNanos);
+        }
+    }
+
+    /** A node was reached at an address. */
+    public void greeted(NetworkPath path, String address, MemberId id, long nowNanos) {
+        search.greeted(path, address, id, nowNanos);
+        askNext(nowNanos);
+    }
+
+    /** No node was reached at an address. */
+    public void connectFailed(
+            TransportAddress address, ChannelHandler.ConnectFailure refusal, String why, long nowNanos) {
+        search.connectFailed(address, refusal, why);
+        if (refusal == ChannelHandler.ConnectFailure.DENIED
+                && address.transport().equals(state.mainPath().transport)) {
+            denied = Optional.of(why);
+        }
+        endRound(nowNanos);
+    }
+
+    /** A heartbeat has arrived from a node at this address, which is empty if it is unknown. */
+    public void onHeartbeat(MemberId from, NetworkPath path, String address, Heartbeat heartbeat, long nowNanos) {
+        receiverFrom(from).ifPresent(coming -> coming.onHeartbeat(nowNanos));
+        if (heartbeat.copy().isMember() && !address.isEmpty()) {
+            search.contacted(from);
+            // Members contact the group's seeds. So this node can find a group that contains none of its own seeds.
+            search.learn(path.address(address).seenFrom(state.mainPath().transport));
+        }
+    }
+
+    private void askNext(long nowNanos) {
+        if (receiver == null) {
+            search.nextToAsk(nowNanos).ifPresent(seed -> ask(seed, nowNanos));
+        }
+    }
+
+    private void ask(Seed seed, long nowNanos) {
+        MemberId to = seed.id.orElseThrow();
+        JoinRequest request = new JoinRequest(
+                context.introduction(),
+                peers.pathTo(to).address,
+                context.group().protocolVersions(),
+                models.versions(),
+                recovery.describe(),
+                List.copyOf(retained.mayHaveState()),
+                seed.round,
+                retained.position());
+        peers.send(to, FrameKind.JOIN_REQUEST, request.write(new ByteWriter()), nowNanos);
+    }
+
+    // ---- 2. answer
+
+    /** A node answered. */
+    public void answered(MemberId from, JoinResponse response, long nowNanos) {
+        Optional<Seed> seed = search.seedOf(from);
+        if (context.phase() != Phase.JOINING || receiver != null || isRestoring() || seed.isEmpty()) {
+            return;
+        }
+        search.learnFrom(response);
+        switch (response.verdict()) {
+            case NOT_IN -> {
+                seed.get().update(Status.NOT_IN, from + " is not in the group either");
+                seed.get().others = response.others();
+                seed.get().copy = response.copy();
+            }
+            case WAIT -> {
+                seed.get().update(Status.TURNED_AWAY, "wait: " + response.why());
+                seed.get().round = response.number();
+            }
+            case REFUSED -> seed.get().refuse("refused: " + response.why());
+            case RENEW -> {
+                context.notes().noteIncarnation(response.number());
+                context.finish(End.RENEWED, response.why());
+            }
+            case ELSEWHERE -> redirected(seed.get(), response);
+            case ACCEPTED -> accepted(from, response);
+        }
+        if (context.phase() == Phase.JOINING) {
+            askNext(nowNanos);
+            endRound(nowNanos);
+        }
+    }
+
+    private void accepted(MemberId by, JoinResponse response) {
+        LOG.info("group={} member={} sponsor={}", context.name(), context.self(), by);
+        retainedRestart.refuseForce(by + " is in the group, and is admitting this node");
+        if (context.notes().hasBackup() && !recovery.hasLog()) {
+            backup.refuseToJoin(by);
+        } else {
+            if (recovery.hasLog()) {
+                // The group has changed to a stack in memory.
+                recovery.beginTransfer();
+            }
+            state.missing().learn(response.others());
+            receiver = new StateReceiver(context, state, retained, models, peers, this, by);
+            context.explain(by + " is admitting this node; waiting for the group's state");
+        }
+    }
+
+    /**
+     * Asks the group again over the transport that it runs on: with another incarnation of this node, if this one is on another transport.
+     */
+    private void redirected(Seed seed, JoinResponse response) {
+        seed.update(Status.TURNED_AWAY, response.why());
+        if (response.transport().equals(state.mainPath().transport)) {
+            return;
+        }
+        if (!redirect.isPossible(response.transport())) {
+            seed.update(
+                    Status.TURNED_AWAY,
+                    "refused: " + response.why() + ", which this node does not have: configure one with that name");
+        } else {
+            redirect.to(response.transport(), response.why());
+        }
+    }
+
+    // ---- 3. transfer
+
+    /** This node's log is too old: fetches another node's state. */
+    public void catchUp(MemberId from, long nowNanos) {
+        if (peers.send(from, FrameKind.CATCH_UP, new ByteWriter(), nowNanos)) {
+            isCatchingUp = true;
+            recovery.beginTransfer();
+            receiver = new StateReceiver(context, state, retained, models, peers, this, from);
+            context.explain("this node's log is too old; waiting for the state of " + from);
+        }
+    }
+
+    boolean isCatchingUp() {
+        return isCatchingUp;
+    }
+
+    /** See {@link GroupRecovery#caughtUp}. */
+    void caughtUp(byte[] checkpoint) {
+        close();
+        search.restart(context.now());
+        isCatchingUp = false;
+        recovery.caughtUp(checkpoint);
+    }
+
+    /** The transfer of the group's state to this node, if a sponsor was found. */
+    public Optional<StateReceiver> receiver() {
+        return Optional.ofNullable(receiver);
+    }
+
+    /** Like {@link #receiver}, but only if the given node is the sponsor. */
+    public Optional<StateReceiver> receiverFrom(MemberId sponsor) {
+        return receiver().filter(coming -> context.phase() == Phase.JOINING && coming.sponsor.equals(sponsor));
+    }
+
+    /** The models are restored from the snapshot: takes over the rest of it. Returns the reason if this node can't. */
+    Optional<String> adopt(GroupSnapshot.Head head) {
+        return state.adopt(head).or(recovery::refusal).or(state::otherTransport);
+    }
+
+    /**
+     * Hands the rest of this node's own state over to the new state machines. Returns the reason if that is not possible.
+     *
+     * @param restored how many models were restored from it already
+     */
+    Optional<String> resume(LocalSnapshot own, int restored) {
+        GroupSnapshot.Head head = own.head();
+        // Once a part is handed over, only the state machines have it. So nothing may keep them from starting.
+        if (state.stackOf(head.stack()).isEmpty()) {
+            retained.requireFullTransfer();
+        }
+        if (!retained.resumable().equals(Optional.of(own)) || !own.handOver(state.machines(), restored)) {
+            return Optional.of("this node can't continue from its own state now");
+        }
+        retained.resumed();
+        context.counters().add(Count.TRANSFERS_INCREMENTAL_RECEIVED);
+        return adopt(head);
+    }
+
+    /** Whether another thread is restoring the models. */
+    public boolean isRestoring() {
+        return models.isRestoring() || receiver != null && receiver.isRestoring();
+    }
+
+    // ---- 4. ready
+
+    /** This node has caught up. Returns true if it may ask to be admitted: the members would learn of its crash from now on. */
+    boolean prepareAdmission() {
+        if (!membership.prepareProtocol() || !crashReports.isPrepared(() -> tick(context.now()))) {
+            return false;
+        }
+        membership.caughtUp();
+        return true;
+    }
+
+    // ---- 5. view
+
+    /**
+     * The log has reached the view with this node in it.
+     *
+     * @param early frames of the protocol that arrived before the view
+     */
+    void admitted(View view, EarlyFrames early) {
+        membership.join(view, early);
+        close();
+    }
+
+    // ---- if no member is found
+
+    private void endRound(long nowNanos) {
+        if (receiver != null || models.isRestoring() || !search.endRound()) {
+            return;
+        }
+        Set<String> former = retained.mayHaveState();
+        former.addAll(search.contactedBy());
+        if (!state.stack().isInMemory()) {
+            // Any configured member of a durable group may have its log, although this node's disk is empty.
+            former.addAll(context.settings().staticMembers());
+        }
+        Set<Doubt> doubts = new HashSet<>();
+        if (context.notes().isLastViewLost()) {
+            doubts.add(Doubt.LAST_VIEW_LOST);
+        }
+        if (!search.isContactWaitOver(nowNanos)) {
+            doubts.add(Doubt.UNKNOWN_MEMBERS);
+        }
+        Decision decision = decide(search.seeds().unheard(former, doubts));
+        if (decision.action() == Action.CONTINUE) {
+            retainedRestart.restore();
+        } else if (decision.action() != Action.FOUND) {
+            keepSearching(decision, nowNanos);
+        } else if (models.isUsed()) {
+            context.finish(End.RENEWED, "the group whose state this node was restoring is gone");
+        } else if (context.notes().hasBackup()) {
+            backup.found();
+        } else {
+            membership.found();
+        }
+    }
+
+    private Decision decide(Unheard unheard) {
+        Found found = context.settings().found();
+        StateCopy own = recovery.describe();
+        Optional<Force> force = retainedRestart.dueForce().filter(how -> retained.index() > 0);
+        if (!own.exists()
+                && (found == Found.ALWAYS
+                        || found == Found.AUTO && search.seeds().isFirst())) {
+            own = StateCopy.FOUNDER;
+        }
+        if (force.isPresent()) {
+            own = retained.describe();
+        } else if (found == Found.ALWAYS && !own.isDurable()) {
+            force = Optional.of(Force.IF_BLOCKED);
+        }
+        Map<String, StateCopy> copies = search.seeds().copies();
+        Decision decision = RecoveryPolicy.decide(context.self().name(), own, copies, unheard, force);
+        Optional<StateCopy> longer =
+                RecoveryPolicy.longerLog(own, own.tail(), copies).map(Map.Entry::getValue);
+        if (decision.action() != Action.CONTINUE || force.isPresent() || longer.isEmpty()) {
+            return decision;
+        }
+        retained.deferTo(longer.get());
+        return RecoveryPolicy.decide(context.self().name(), retained.describe(), copies, unheard, force);
+    }
+
+    private void keepSearching(Decision decision, long nowNanos) {
+        search.pause(nowNanos);
+        search.seeds().misconfiguration().ifPresent(why -> context.status().misconfigured(why, nowNanos));
+        if (recovery.hasLog()) {
+            recovery.refused(search.seeds().misconfiguration().orElse(""));
+            return;
+        }
+        tryOtherLevel();
+        String why = decision.why();
+        if (why.isEmpty() && decision.action() == Action.WAIT) {
+            why = context.settings().found() == Found.NEVER
+                    ? "this node never founds a group (found=never)"
+                    : search.seeds().founder();
+        } else if (decision.action() == Action.WAIT && retained.index() > 0) {
+            why += retainedRestart.adviceToForce();
+        } else if (decision.action() == Action.WAIT && search.isContactWaitOver(nowNanos)) {
+            why += search.seeds().lostStateAdvice();
+        }
+        if (retainedRestart.dueForce().isPresent()) {
+            retainedRestart.refuseForce(why);
+        }
+        context.explain(search.seeds().explain(why));
+    }
+
+    /**
+     * No node was reached on this network path, and one denied access: the next incarnation tries the next security
+     * level that this node has the keys for. Each level is tried only occasionally, since the keys may be wrong.
+     */
+    private void tryOtherLevel() {
+        Optional<String> next = context.security().nextAfter(state.mainPath().transport);
+        if (denied.isPresent()
+                && next.isPresent()
+                && context.notes()
+                        .mayTry(
+                                next.get(),
+                                context.now(),
+                                LEVEL_PAUSE_FACTOR * context.settings().timing().joinRetryNanos())) {
+            redirect.to(next.get(), "another node denies access to this node: " + denied.get());
+        }
+        denied = Optional.empty();
+    }
+
+    /** An operator knows that nobody else has newer state. Returns false if this node has retained none, or is joining. */
+    public boolean forceRetained(
+            ProtocolStack wanted, Force how, CompletableFuture<Outcome<StackChangeResult>> outcome) {
+        return receiver == null && retainedRestart.forceRetained(wanted, how, outcome);
+    }
+
+    /** The answer to another node that asks to join while this one is not a member either. */
+    JoinResponse notInGroup(JoinRequest request) {
+        List<String> addresses = search.onJoinRequest(request.joiner());
+        StateCopy own = recovery.describe();
+        if (recovery.isReading() || crashReports.isReading() || recovery.hasLog()) {
+            String why = recovery.hasLog() ? "" : "this node is reading its files: ";
+            return new JoinResponse(
+                    JoinResponse.Verdict.WAIT, why + context.status().stateDetail(), "", addresses, 0, List.of(), own);
+        }
+        boolean founds = !own.exists()
+                && context.settings().found() != Found.NEVER
+                && !context.notes().isLastViewLost()
+                && search.seeds().mayFound();
+        return new JoinResponse(
+                JoinResponse.Verdict.NOT_IN,
+                context.status().stateDetail(),
+                "",
+                addresses,
+                0,
+                List.copyOf(retained.mayHaveState()),
+                founds ? StateCopy.FOUNDER : own);
+    }
+
+    // ---- if a step fails
+
+    /** The transfer from this sponsor makes no progress. The next round tries the other members. */
+    void stalled(MemberId sponsor, boolean mayBeInView) {
+        stalls++;
+        search.skip(sponsor);
+        restart("the state transfer from " + sponsor + " made no progress", mayBeInView);
+    }
+
+    /** How many transfers were restarted because they made no progress. */
+    int stalls() {
+        return stalls;
+    }
+
+    /**
+     * Joining failed with this sponsor. The next round finds another one, or the same one again.
+     *
+     * @param mayBeInView whether this incarnation has asked to be admitted. The node then needs a new one
+     */
+    void restart(String why, boolean mayBeInView) {
+        LOG.info("group={} member={} join=restarts why=\"{}\"", context.name(), context.self(), why);
+        StateReceiver coming = receiver;
+        receiver = null;
+        search.restart(context.now());
+        context.explain("restarting the join: " + why);
+        if (coming != null) {
+            coming.close();
+            if (retained.isResumed()) {
+                retained.retainAgain(state);
+            } else if (coming.hasState()
+                    && state.view().size() <= 2
+                    && state.stack().isInMemory()) {
+                // This node may have the only remaining copy of the state.
+                retained.retain(state, state.view().line());
+            }
+        }
+        if (mayBeInView || recovery.hasLog()) {
+            context.finish(End.RENEWED, why);
+        }
+    }
+
+    public void close() {
+        retainedRestart.refuseForce(
+                "the node is restarting its join; check its status, and force the group again if that is still"
+                        + " necessary");
+        StateReceiver coming = receiver;
+        receiver = null;
+        if (coming != null) {
+            coming.close();
+        }
+    }
+}

@@ -1,0 +1,486 @@
+package org.consort.host.admission.join;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.consort.Delivery;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.host.admission.retained.LocalSnapshot;
+import org.consort.host.admission.retained.RetainedState;
+import org.consort.host.admission.transfer.ChunkReceiver;
+import org.consort.host.admission.transfer.Credit;
+import org.consort.host.admission.transfer.LogTail;
+import org.consort.host.base.metrics.GroupCounters.Count;
+import org.consort.host.base.network.EarlyFrames;
+import org.consort.host.base.network.FrameOrigin;
+import org.consort.host.base.runtime.Callbacks;
+import org.consort.host.base.wire.Chunk;
+import org.consort.host.base.wire.FrameKind;
+import org.consort.host.base.wire.ViewCodec;
+import org.consort.host.kernel.context.HostSettings;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.log.GroupSnapshot;
+import org.consort.host.kernel.log.StateMachineLookup;
+import org.consort.host.kernel.membership.PeerLinks;
+import org.consort.host.kernel.membership.PeerSummary;
+import org.consort.host.kernel.models.MemberModels;
+import org.consort.host.kernel.state.GroupState;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
+import org.consort.spi.Slab;
+import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.ProtocolContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The receiving end of a state transfer: a joiner with a sponsor. It takes the snapshot, then the tail of the log, links with all members,
+ * says that it is ready, and becomes a member with the view that contains it. Group's thread, except for restoring the models.
+ */
+public final class StateReceiver implements ChunkReceiver.Owner {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StateReceiver.class);
+
+    private static final int READY_LAG_BYTES = 1 << 18;
+    /** The transfer number before a transfer has started. */
+    static final long NO_TRANSFER = 0;
+
+    private static final long EARLY_LIMIT_BYTES = 1L << 26;
+
+    /** A transfer without progress is reported after this many silence limits. */
+    private static final int REPORT_FACTOR = 2;
+    /** It is restarted after this many. A large state may just take long to write, so each restart doubles that time. */
+    private static final long RESTART_FACTOR = 8;
+
+    private static final int DOUBLINGS_LIMIT = 8;
+
+    final MemberId sponsor;
+    private final MemberContext context;
+    private final GroupState state;
+    private final RetainedState retained;
+    private final MemberModels models;
+    private final PeerLinks peers;
+    private final Joiner joiner;
+    private final Callbacks callbacks;
+    private final long silenceLimitNanos;
+    private final EarlyFrames early = new EarlyFrames(EARLY_LIMIT_BYTES);
+
+    /** The members that were asked for a link in this heartbeat interval. Asking at every tick would flood a group that many nodes join. */
+    private final Set<MemberId> approached = new HashSet<>();
+
+    private long approachAgainNanos = Long.MIN_VALUE;
+    private @Nullable ChunkReceiver stream;
+    private long transfer = NO_TRANSFER;
+    private long heardNanos;
+    private long receivedBytes;
+    private long progressNanos;
+    private boolean reportedStall;
+    private Optional<GroupSnapshot.Head> head = Optional.empty();
+    private boolean isIncremental;
+    private boolean restoring;
+    /** Restarts the join once the aborted restore has ended. */
+    private @Nullable Runnable restart;
+
+    private boolean closed;
+    private boolean hasSentReady;
+    private boolean isWakeUpQueued;
+
+    StateReceiver(
+            MemberContext context,
+            GroupState state,
+            RetainedState retained,
+            MemberModels models,
+            PeerLinks peers,
+            Joiner joiner,
+            MemberId sponsor) {
+        this.context = context;
+        this.state = state;
+        this.retained = retained;
+        this.models = models;
+        this.peers = peers;
+        this.joiner = joiner;
+        this.callbacks = context.executors().callbacks();
+        this.sponsor = sponsor;
+        this.heardNanos = context.now();
+        this.progressNanos = heardNanos;
+        this.silenceLimitNanos = 2 * context.settings().timing().suspicionNanos();
+    }
+
+    /** The sponsor is alive. */
+    void onHeartbeat(long nowNanos) {
+        heardNanos = nowNanos;
+    }
+
+    /** The transfer begins. */
+    public void begin(ByteReader in) {
+        long number = in.getLong();
+        long windowBytes = in.getLong(HostSettings.MIN_WINDOW_BYTES, HostSettings.MAX_WINDOW_BYTES);
+        boolean hasNoSnapshot = in.getFlag();
+        in.atEnd();
+        heardNanos = context.now();
+        if (stream == null) {
+            transfer = number;
+            isIncremental = hasNoSnapshot;
+            if (!isIncremental) {
+                retained.makeRoom();
+            }
+            models.renew();
+            stream = new ChunkReceiver(
+                    context::execute, this, windowBytes, context.environment().mayBlock());
+        } else if (number != transfer) {
+            failed("the sponsor started another transfer");
+        }
+    }
+
+    /** The sponsor no longer serves a transfer, or never did. */
+    public void ended(ByteReader in) {
+        long number = in.getLong();
+        in.atEnd();
+        if (number == transfer) {
+            failed(sponsor + " has aborted the state transfer to this node");
+        }
+    }
+
+    /** A chunk has arrived. */
+    public void chunk(ByteReader in, Slab slab) {
+        long number = in.getLong();
+        long offset = in.getLong();
+        long end = in.getLong();
+        long snapshotBytes = in.getLong();
+        int followed = in.getInt();
+        ChunkReceiver into = stream;
+        if (into == null || number != transfer) {
+            return;
+        }
+        in.check(!isIncremental || snapshotBytes == 0, "a snapshot in an incremental transfer");
+        heardNanos = context.now();
+        context.counters().add(Count.TRANSFER_RECEIVED_BYTES, in.remaining());
+        into.chunk(new Chunk(offset, end, snapshotBytes, followed, slab.slice(in.position(), in.remaining())));
+        follow();
+        into.credit();
+    }
+
+    @Override
+    public void credit(Credit credit) {
+        ByteWriter body = new ByteWriter()
+                .putLong(transfer)
+                .putLong(credit.received())
+                .putLong(credit.processed())
+                .putInt(credit.repeats())
+                .putLong(credit.repeatFrom());
+        peers.send(sponsor, FrameKind.CREDIT, body, context.now());
+    }
+
+    private void failed(String why) {
+        abort(() -> joiner.restart(why, hasSentReady));
+    }
+
+    /**
+     * Restarts the join, but not while another thread works on the models. A restore that waits for more of the snapshot is aborted. One
+     * that has all of it continues, since this node may be the last with the state; a later tick finds the reason to restart again.
+     */
+    private void abort(Runnable restartJoin) {
+        ChunkReceiver from = stream;
+        if (!restoring) {
+            restartJoin.run();
+        } else if (from != null && !from.hasSnapshot() && restart == null) {
+            restart = restartJoin;
+            from.close();
+        }
+    }
+
+    @Override
+    public void snapshotReadable(InputStream snapshot) {
+        if (isIncremental) {
+            retained.resumable()
+                    .ifPresentOrElse(
+                            this::resume,
+                            () -> failed("this node no longer has the state that the transfer continues"));
+            return;
+        }
+        restoring = true;
+        explainRestore();
+        StateMachineLookup machines = state.machines();
+        context.executors().transfer().execute(() -> restore(snapshot, machines));
+    }
+
+    private void explainRestore() {
+        context.explain((restoring ? "restoring" : "receiving") + " the group's state from " + sponsor);
+    }
+
+    private void restore(InputStream snapshot, StateMachineLookup machines) {
+        try {
+            GroupSnapshot.Head restored = GroupSnapshot.restore(snapshot, machines);
+            if (snapshot.read() >= 0) {
+                throw new IOException("the snapshot has unexpected bytes at its end");
+            }
+            context.execute(() -> restoreEnded(() -> restored(restored, joiner.adopt(restored))));
+        } catch (OutOfMemoryError e) {
+            GroupSnapshot.failOutOfMemory(context);
+        } catch (IOException | RuntimeException | Error e) {
+            context.execute(() -> restoreEnded(() -> failed("the group's state could not be restored: " + e)));
+        }
+    }
+
+    /** Gives this node's own state to the new state machines. */
+    private void resume(LocalSnapshot own) {
+        restoring = true;
+        context.explain("receiving the entries after " + own.head().lastIndex() + " from " + sponsor);
+        StateMachineLookup machines = state.machines();
+        context.executors().transfer().execute(() -> {
+            try {
+                int count = own.restoreSpooled(machines);
+                context.execute(() -> restoreEnded(() -> restored(own.head(), joiner.resume(own, count))));
+            } catch (IOException | RuntimeException | Error e) {
+                context.execute(() -> restoreEnded(() -> ownStateFailed("can't be restored: " + e)));
+            }
+        });
+    }
+
+    private void ownStateFailed(String why) {
+        retained.requireFullTransfer();
+        failed("this node's own state " + why);
+    }
+
+    private void restoreEnded(Runnable next) {
+        restoring = false;
+        if (!closed) {
+            (restart == null ? next : restart).run();
+        }
+    }
+
+    private void restored(GroupSnapshot.Head restored, Optional<String> refusal) {
+        if (refusal.isPresent()) {
+            failed(refusal.get());
+            return;
+        }
+        if (!isIncremental) {
+            // Listeners get the entries after this state. Continuing from the old state would repeat them.
+            retained.requireFullTransfer();
+        }
+        head = Optional.of(restored);
+        follow();
+        tick(context.now());
+    }
+
+    /** True while another thread is restoring the models. */
+    boolean isRestoring() {
+        return restoring;
+    }
+
+    /** Whether this node has a recent copy of the group's state. */
+    boolean hasState() {
+        return head.isPresent();
+    }
+
+    /** Applies the part of the log's tail that has arrived. */
+    private void follow() {
+        ChunkReceiver from = stream;
+        if (from == null || head.isEmpty() || closed) {
+            return;
+        }
+        int at = 0;
+        Optional<ChunkReceiver.Record> next = from.next(at);
+        while (next.isPresent() && !closed && !waitsForCallbacks()) {
+            at += LogTail.HEADER + next.get().body().remaining();
+            apply(next.get());
+            next = closed ? Optional.empty() : from.next(at);
+        }
+        from.consumed(at);
+        if (next.isPresent() && !closed && !isWakeUpQueued) {
+            isWakeUpQueued = true;
+            callbacks.execute(() -> context.execute(this::callbacksDone));
+        }
+    }
+
+    /**
+     * A joiner applies the log no faster than its callbacks run. They would otherwise fill the memory, and stop the whole group once this
+     * node is a member. But the group does not wait for a joiner that it may have admitted already.
+     */
+    private boolean waitsForCallbacks() {
+        return !hasSentReady && callbacks.lag();
+    }
+
+    private void callbacksDone() {
+        isWakeUpQueued = false;
+        follow();
+        if (!closed && stream != null) {
+            stream.credit();
+        }
+    }
+
+    private void apply(ChunkReceiver.Record record) {
+        ByteBuffer body = record.body();
+        if (record.kind() == LogTail.BLOCK) {
+            int origin = body.getInt();
+            int entries = body.getInt();
+            int length = body.remaining();
+            if (entries <= 0 || entries > Block.LIMIT_ENTRIES) {
+                throw new MalformedException("a block of " + entries + " entries");
+            }
+            Slab slab = Slab.of(body.slice());
+            Optional<String> lost = state.replay(new Block(origin, Delivery.ATOMIC, entries, slab, 0, length));
+            if (lost.isPresent()) {
+                failed(lost.get());
+            }
+        } else if (record.kind() == LogTail.VIEW) {
+            byte[] bytes = new byte[body.remaining()];
+            body.get(bytes);
+            View view = ViewCodec.readView(ByteReader.of(bytes));
+            if (view.contains(context.self()) && joiner.isCatchingUp()) {
+                failed("this node was admitted while it replaced its log");
+            } else if (view.contains(context.self())) {
+                joiner.admitted(view, early);
+            } else {
+                state.replay(view);
+            }
+        } else if (record.kind() == LogTail.CHECKPOINT && joiner.isCatchingUp()) {
+            joiner.caughtUp(ByteReader.of(body).getRest(ProtocolContext.FRAME_LIMIT_BYTES));
+        } else if (record.kind() == LogTail.TERM && body.remaining() == Long.BYTES) {
+            state.termBegins(body.getLong());
+        } else if (record.kind() == LogTail.POSITION && body.remaining() == 2 * Long.BYTES) {
+            checkPosition(body.getLong(), body.getLong());
+        } else {
+            throw new MalformedException("a record of kind " + record.kind());
+        }
+    }
+
+    /** A missed entry is applied only to the state that it was applied to at the sponsor. */
+    private void checkPosition(long index, long digest) {
+        if (index != state.lastIndex() || digest != state.lineage().history()) {
+            ownStateFailed("differs from that of " + sponsor + " at entry " + index);
+        }
+    }
+
+    /** A protocol frame arrived before this member's machine started: another member is ahead of the sponsor. */
+    public void onEarlyFrame(FrameOrigin frame, Slab slab, int offset, int length) {
+        if (!hasSentReady) {
+            return;
+        }
+        if (!early.add(frame, slab, offset, length)) {
+            context.counters().add(Count.FRAMES_EARLY_LOST);
+            joiner.restart("more than " + EARLY_LIMIT_BYTES + " bytes arrived from members before the view", true);
+        }
+    }
+
+    void tick(long nowNanos) {
+        if (isWakeUpQueued) {
+            follow();
+        }
+        ChunkReceiver from = stream;
+        boolean gone = peers.isGone(sponsor) || nowNanos - heardNanos > silenceLimitNanos;
+        if (gone && !closed) {
+            failed(sponsor + ", this node's sponsor, is gone or silent");
+        }
+        if (closed) {
+            return;
+        }
+        peers.renewLease(sponsor, nowNanos + silenceLimitNanos);
+        if (from != null) {
+            from.credit();
+        } else {
+            // If the sponsor gave up before the transfer began, it answers this with ENDED.
+            credit(Credit.NONE);
+        }
+        if (head.isPresent() && !hasSentReady && !callbacks.caughtUp()) {
+            progressNanos = nowNanos;
+            callbacks.warnIfBlocked(nowNanos);
+            context.explain("catching up with the group: waiting for the application's callbacks on this node");
+        } else if (head.isPresent()
+                && from != null
+                && !joiner.isCatchingUp()
+                && state.view().member(context.self().name()).isEmpty()) {
+            // This node's own state has a view with its earlier incarnation, until the missed entries are applied.
+            connectAndReportReady(from, nowNanos);
+        }
+        checkProgress(nowNanos);
+    }
+
+    /** Heartbeats show only that the sponsor is alive. One of its models, or a disk, may still hang. */
+    private void checkProgress(long nowNanos) {
+        ChunkReceiver from = stream;
+        long received = from == null ? 0 : from.receivedBytes();
+        boolean hasAll = from != null && head.isPresent() && from.lagBytes() == 0;
+        boolean isBusy = from != null && restoring && from.isReaderBusy();
+        if (received > receivedBytes || isBusy || hasAll) {
+            if (reportedStall && head.isEmpty()) {
+                explainRestore();
+            }
+            receivedBytes = received;
+            progressNanos = nowNanos;
+            reportedStall = false;
+            return;
+        }
+        long limitNanos = (RESTART_FACTOR << Math.min(DOUBLINGS_LIMIT, joiner.stalls())) * silenceLimitNanos;
+        if (nowNanos - progressNanos > limitNanos) {
+            abort(() -> joiner.stalled(sponsor, hasSentReady));
+        } else if (!reportedStall && nowNanos - progressNanos > REPORT_FACTOR * silenceLimitNanos) {
+            reportedStall = true;
+            String why = "the state transfer from " + sponsor + " has stalled after " + received
+                    + " bytes: the sponsor's snapshot, or a disk, is slow or hung. The transfer restarts after "
+                    + limitNanos / 1_000_000_000 + " s without progress";
+            LOG.warn("CONSORT-H505 group={} {}", context.name(), why);
+            context.explain(why);
+        }
+    }
+
+    /** Links with all members, and tells the sponsor when this node is ready. */
+    private void connectAndReportReady(ChunkReceiver from, long nowNanos) {
+        if (nowNanos >= approachAgainNanos) {
+            approachAgainNanos = nowNanos + context.settings().timing().heartbeatNanos();
+            approached.clear();
+        }
+        List<String> missing = new ArrayList<>();
+        for (Member member : state.findView().orElseThrow().members()) {
+            PeerSummary peer =
+                    peers.lease(member.id(), state.mainPath(), state.addressOf(member), nowNanos + silenceLimitNanos);
+            if (!peer.isOutboundUp()) {
+                approached.remove(member.id());
+            } else if (approached.add(member.id())) {
+                ByteWriter body = new ByteWriter().putText(peer.path().address);
+                peers.send(member.id(), FrameKind.APPROACH, body, nowNanos);
+            }
+            if (!peer.isOutboundUp() || !peer.isInboundUp()) {
+                missing.add(member.name() + (peer.isOutboundUp() ? " (no link from it)" : " (no link to it)"));
+            }
+        }
+        long backoffNanos =
+                context.group().exclusions().waitNanos(context.self().name(), nowNanos);
+        boolean isReady = missing.isEmpty() && backoffNanos == 0 && from.lagBytes() <= READY_LAG_BYTES;
+        if (!missing.isEmpty()) {
+            context.explain(
+                    "waiting for links with " + String.join(", ", missing) + " before the group admits this node");
+        } else if (backoffNanos > 0) {
+            context.explain(
+                    "this node was excluded too often; it joins again in " + (backoffNanos / 1_000_000_000 + 1) + " s");
+        } else if (!isReady) {
+            // Reported again when it has halved, not at every tick.
+            long least = Long.highestOneBit(from.lagBytes()) >> 10;
+            context.explain("catching up with the group: at least " + least + " KiB of the log behind");
+        } else if (joiner.prepareAdmission()) {
+            hasSentReady = true;
+
+            context.explain("caught up and connected; waiting for a view that includes this node");
+            peers.send(
+                    sponsor, FrameKind.READY, new ByteWriter().putLong(transfer).putLong(state.epoch()), nowNanos);
+        }
+    }
+
+    void close() {
+        closed = true;
+        early.close();
+        ChunkReceiver open = stream;
+        if (open != null) {
+            open.close();
+        }
+    }
+}

@@ -1,0 +1,332 @@
+package org.consort.host.admission.merge;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.consort.Group.Condition;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.host.admission.policy.RecoveryPolicy;
+import org.consort.host.admission.policy.RecoveryPolicy.Action;
+import org.consort.host.admission.policy.RecoveryPolicy.Decision;
+import org.consort.host.admission.retained.RetainedState;
+import org.consort.host.base.wire.Heartbeat;
+import org.consort.host.base.wire.StateCopy;
+import org.consort.host.base.wire.StateCopy.Kind;
+import org.consort.host.kernel.context.Conditions;
+import org.consort.host.kernel.context.End;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.context.MemberContext.Phase;
+import org.consort.host.kernel.context.MembershipListener;
+import org.consort.host.kernel.log.Lineage;
+import org.consort.host.kernel.log.ModelStandIn;
+import org.consort.host.kernel.membership.Heartbeats.Reply;
+import org.consort.host.kernel.membership.PeerSummary;
+import org.consort.host.kernel.state.GroupState;
+import org.consort.spi.ByteReader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Merges partitions when this member meets another side of its group: one that continued without it, or another line altogether. The side
+ * that does not prevail yields, after asking. A member that allows it promises not to yield to the asker's line, so that the two sides
+ * can't both vanish.
+ * Members with logs on disk never yield; see {@link org.consort.host.durable.recovery.Replicas}. Group's thread.
+ */
+public final class PartitionMerge implements MembershipListener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionMerge.class);
+    /** For how many suspicion timeouts a warning lasts. The seeds are probed twice in that time. */
+    private static final long WARNING_FACTOR = 20;
+
+    private static final long PROMISE_FACTOR = 5;
+
+    /** How many other groups and sides it can deal with at once. */
+    private static final int GROUP_LIMIT = 256;
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final RetainedState retained;
+    private final Supplier<StateCopy> ownSide;
+    private final long suspicionNanos;
+    private final Map<Long, Long> promises = new HashMap<>();
+    private final Set<Long> warnedOf = new HashSet<>();
+
+    private long approachDueNanos;
+    private final Conditions.Source otherGroup;
+    private String denial = "";
+    private long deniedUntilNanos = Long.MIN_VALUE;
+    /** When this member last met another group. */
+    private long metNanos;
+
+    /** @param ownSide describes this member's side at the time of the call */
+    public PartitionMerge(
+            MemberContext context, GroupState state, RetainedState retained, Supplier<StateCopy> ownSide) {
+        this.context = context;
+        this.otherGroup = context.conditions().source(Condition.Kind.OTHER_GROUP);
+        this.state = state;
+        this.retained = retained;
+        this.ownSide = ownSide;
+        this.suspicionNanos = context.settings().timing().suspicionNanos();
+    }
+
+    @Override
+    public void joined(View view, Arrival how) {
+        retained.drop(view, state.lineage());
+    }
+
+    /** Decides on the reply to a member's heartbeat. */
+    public Reply onHeartbeat(PeerSummary from, Heartbeat theirs, long nowNanos) {
+        if (state.isDurable() && theirs.copy().isDurable()) {
+            return Reply.NONE;
+        }
+        if (state.excluded().isPresent() && (theirs.copy().kind() == Kind.ACTIVE || isInLaterEpoch(theirs))) {
+            return Reply.ASK_TO_YIELD;
+        }
+        if (theirs.receiverIsMember()) {
+            return Reply.NONE;
+        }
+        if (!isSameSide(theirs)) {
+            return onOtherSide(from, theirs, nowNanos);
+        }
+        if (theirs.number() > state.view().number()) {
+            return leftBehind(theirs);
+        }
+        // The sender can only conclude that it was left behind once it knows that both have the same history.
+        boolean isNewView = from.viewLine() != theirs.line() || from.viewNumber() != theirs.number();
+        return isNewView && theirs.number() < state.view().number() ? Reply.HEARTBEAT : Reply.NONE;
+    }
+
+    /**
+     * Whether the other member has begun an epoch that this one has not. The protocol of the old epoch may exclude this member after the
+     * last entry. The view does not change then, but this member can never reach the new epoch. It has to rejoin.
+     */
+    private boolean isInLaterEpoch(Heartbeat theirs) {
+        return isSameSide(theirs) && theirs.copy().epoch() > state.epoch();
+    }
+
+    /** Whether one of the two views follows the other. */
+    private boolean isSameSide(Heartbeat theirs) {
+        return theirs.line() == state.view().line() && !isForked(theirs);
+    }
+
+    /**
+     * Whether two sides with the same line have diverged, because each considered the other proven dead: they have
+     * different views with the same number.
+     */
+    private boolean isForked(Heartbeat theirs) {
+        Lineage lineage = state.lineage();
+
+        return differ(lineage.digestAt(theirs.number()), theirs.side().digest())
+                || differ(lineage.digestAt(theirs.receiversNumber()), theirs.receiversDigest());
+    }
+
+    private static boolean differ(long digest, long other) {
+        return digest != Lineage.UNKNOWN && other != Lineage.UNKNOWN && digest != other;
+    }
+
+    /**
+     * The group continues with that member, and with the other members of this view that move to its side. They may
+     * fail before this node has the group's state.
+     */
+    private void prepareToYield(MemberId other, Heartbeat theirs) {
+        retained.retain(state, theirs.line());
+        List<String> names = new ArrayList<>(state.otherNames());
+        names.add(other.name());
+        context.notes().wasWith(names);
+    }
+
+    /** The group has continued without this member. */
+    private Reply leftBehind(Heartbeat theirs) {
+        if (theirs.receiversNumber() != state.view().number()) {
+            // The other side has to know this member's last view before it can tell whether both have the same history.
+            return Reply.HEARTBEAT;
+        }
+        // A member that is leaving knows this already. It ends when the protocol says that all remaining members
+        // know it, too.
+        return context.isLeaving() ? Reply.NONE : Reply.ASK_TO_YIELD;
+    }
+
+    /** Another line, or another side of this one. */
+    private Reply onOtherSide(PeerSummary from, Heartbeat theirs, long nowNanos) {
+        boolean forced = RecoveryPolicy.isSuperseded(state.describe(), theirs.copy());
+        if (from.isMember() && !forced && state.forceable().isEmpty()) {
+            // It has left this member's view, and the protocol does not know that yet: it has to form a view without it
+            // first.
+            return Reply.SUSPECT;
+        }
+        Decision decision = decide(from.id(), theirs);
+        if (decision.action() == Action.REFUSE) {
+            otherGroup.set(decision.why());
+            logOtherGroup(from.id(), theirs);
+            return Reply.NONE;
+        }
+        return decision.yields() && !promised(side(theirs), nowNanos) ? Reply.ASK_TO_YIELD : Reply.NONE;
+    }
+
+    /** Names a side: its line, or if that is this member's own, the line and the oldest member. */
+    private long side(Heartbeat theirs) {
+        return theirs.line() == state.view().line()
+                ? theirs.line() ^ ~(long) theirs.side().oldest()
+                : theirs.line();
+    }
+
+    private Decision decide(MemberId from, Heartbeat theirs) {
+        return RecoveryPolicy.decide(ownSide.get(), from.name(), theirs.copy());
+    }
+
+    private boolean prevails(Heartbeat theirs) {
+        return RecoveryPolicy.prevails(ownSide.get(), theirs.copy());
+    }
+
+    /** A node denies access to this one. If this member is blocked, that may be the reason. */
+    public void denied(String address, String why, long nowNanos) {
+        deniedUntilNanos = nowNanos + WARNING_FACTOR * suspicionNanos;
+        denial = "the node at " + address + " denies access to this node (" + why
+                + "): give this node the same 'security' setting and secrets as that node, and restart this node";
+        context.statusChanged();
+    }
+
+    /** Why another node denies access to this one; empty if none has done so recently. */
+    public String denial() {
+        return context.now() < deniedUntilNanos ? denial : "";
+    }
+
+    private void logOtherGroup(MemberId from, Heartbeat theirs) {
+        metNanos = context.now();
+
+        if (warnedOf.size() < GROUP_LIMIT && warnedOf.add(theirs.side().origin())) {
+            LOG.warn(
+                    "CONSORT-H209 group={} line={} another group with this name is running, with {}, line {}:"
+                            + " the two were founded separately, and both have acknowledged entries or logs on disk, so"
+                            + " neither yields. Decide which one to keep. Then save the data that only the other one"
+                            + " has, stop its nodes, move their log-GROUP directories away if there are any, and start"
+                            + " them again with the seeds of the group that you keep",
+                    context.name(),
+                    Long.toHexString(state.view().line()),
+                    from,
+                    Long.toHexString(theirs.line()));
+        }
+    }
+
+    /**
+     * A member of another side asks whether it may yield to this one. An excluded member is about to give up its state itself, unless it is blocked.
+     * Then it may have the newest copy that is left, and answers those in older views like any blocked member. Otherwise each would wait for the other.
+     */
+    public Reply onYieldRequest(PeerSummary from, Heartbeat theirs, long nowNanos) {
+        if (context.phase() != Phase.MEMBER || context.isLeaving()) {
+            return Reply.NONE;
+        }
+        // A member of this view may yield only if it is stuck in an earlier epoch.
+        if (from.isMember() && (!isSameSide(theirs) || theirs.copy().epoch() >= state.epoch())) {
+            return Reply.NONE;
+        }
+        boolean isExcluded = state.excluded().isPresent();
+        if (isSameSide(theirs)) {
+            if (theirs.number() >= state.view().number() && !from.isMember()
+                    || isExcluded && state.stalled().isEmpty()) {
+                return Reply.NONE;
+            }
+        } else if (!isExcluded && promises.size() < GROUP_LIMIT && prevails(theirs)) {
+            promises.put(side(theirs), nowNanos + PROMISE_FACTOR * suspicionNanos);
+        } else {
+            return Reply.NONE;
+        }
+        return Reply.GRANT_YIELD;
+    }
+
+    /** A member of a side that prevails allows this one to yield. Meanwhile this side may have changed, or promised not to. */
+    public void onYieldGrant(MemberId from, ByteReader in, long nowNanos) {
+        long line = in.getLong();
+        Heartbeat theirs = Heartbeat.read(in);
+        in.check(theirs.copy().isMember(), "a grant from a node that is not a member");
+        if (context.phase() != Phase.MEMBER || context.isLeaving()) {
+            return;
+        }
+        if (theirs.receiverIsMember() && isSameSide(theirs)) {
+            if (state.excluded().isPresent() && isInLaterEpoch(theirs)) {
+                rejoin(from, theirs, "the group began epoch " + theirs.copy().epoch() + " without this member");
+            }
+            return;
+        }
+        if (isSameSide(theirs) && theirs.number() > state.view().number()) {
+            rejoin(
+                    from,
+                    theirs,
+                    "view " + theirs.number()
+                            + " of the group was formed without this member, which was presumed dead");
+            return;
+        }
+        // An excluded member can't continue anyway.
+        boolean yields = state.excluded().isPresent()
+                ? !prevails(theirs)
+                : decide(from, theirs).yields();
+        if (!yields || promised(side(theirs), nowNanos) || isUpdatingModel()) {
+            return;
+        }
+        // The sender may be in this view: if it was forced, it left the view without the protocol, which could not
+        // remove it.
+        if (line == state.view().line()) {
+            LOG.warn("CONSORT-H206 group={} line={} yields-to={}", context.name(), Long.toHexString(line), from);
+            prepareToYield(from, theirs);
+            context.finish(
+                    End.DIVERGED,
+                    "another part of the group, with " + from
+                            + ", takes precedence; this member yields to it and rejoins");
+        }
+    }
+
+    /** A rescue file would lack that model's last entries. This lasts for at most {@code replace.limit.ms}. */
+    private boolean isUpdatingModel() {
+        return state.machines().all().stream()
+                .anyMatch(model -> model.machine() instanceof ModelStandIn standIn
+                        && standIn.saved().isPresent());
+    }
+
+    /** Ends this member, because another one on the same side is ahead of it. */
+    private void rejoin(MemberId ahead, Heartbeat theirs, String why) {
+        prepareToYield(ahead, theirs);
+        boolean isSure = theirs.receiversDigest() != Lineage.UNKNOWN;
+        context.finish(isSure || state.isDurable() ? End.EXCLUDED : End.DIVERGED, why);
+    }
+
+    public void tick(long nowNanos) {
+        promises.values().removeIf(until -> until <= nowNanos);
+        if (nowNanos - metNanos > WARNING_FACTOR * suspicionNanos) {
+            otherGroup.clear();
+        }
+    }
+
+    /**
+     * Ends this member if the protocol has excluded it while it leaves, or if its log is on disk. Otherwise it keeps its state until it meets a member that has
+     * the group's: the message that excluded this one may have been the last one of members that have died since.
+     *
+     * @return true if it is time to contact the members of its last view again
+     */
+    public boolean checkExclusion(long nowNanos) {
+        if (state.excluded().isEmpty() || context.phase() == Phase.OVER) {
+            return false;
+        }
+        if (context.isLeaving() || state.isDurable()) {
+            context.finish(End.EXCLUDED, state.excluded().get());
+            return false;
+        }
+        boolean isDue = nowNanos >= approachDueNanos;
+        if (isDue) {
+            approachDueNanos = nowNanos + context.settings().timing().heartbeatNanos();
+        }
+        if (nowNanos - state.excludedNanos() > context.settings().timing().suspicionNanos()) {
+            state.stalled(state.excluded().get()
+                    + ", and this member retains its state until it finds a member that has the group's state");
+        }
+        return isDue;
+    }
+
+    private boolean promised(long line, long nowNanos) {
+        return promises.getOrDefault(line, Long.MIN_VALUE) > nowNanos;
+    }
+}

@@ -1,0 +1,674 @@
+package org.consort.host.admission.retained;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.host.base.runtime.CrashReporter;
+import org.consort.host.base.runtime.Disk;
+import org.consort.host.base.runtime.DiskInUseException;
+import org.consort.host.base.wire.CrashReport;
+import org.consort.host.base.wire.FrameKind;
+import org.consort.host.base.wire.LastView;
+import org.consort.host.durable.storage.LastViewFile;
+import org.consort.host.durable.storage.LogStorage;
+import org.consort.host.kernel.context.End;
+import org.consort.host.kernel.context.GroupContext;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.context.MemberContext.Phase;
+import org.consort.host.kernel.context.MembershipListener;
+import org.consort.host.kernel.epochs.Epochs;
+import org.consort.host.kernel.peers.FrameSender;
+import org.consort.host.kernel.peers.Peer;
+import org.consort.host.kernel.peers.Peers;
+import org.consort.host.kernel.state.GroupState;
+import org.consort.host.kernel.state.MissingMembers;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes sure that the others learn what they need to know if this member dies; see {@link CrashReport}. When only the
+ * process dies, the {@link CrashReporter} sends the report. When the whole machine does, the node sends it when it is
+ * back: it is on disk with this member's last view. Group's thread.
+ */
+public final class CrashReports implements MembershipListener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CrashReports.class);
+    private static final int EARLY_LIMIT = 64;
+    private static final long RETRY_NANOS = 1_000_000_000L;
+    /** Much shorter than the time for which a certificate stays valid after it was replaced. */
+    private static final long RENEWAL_NANOS = 600_000_000_000L;
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final RetainedState retained;
+    private final Peers peers;
+    private final FrameSender sender;
+    private final Epochs epochs;
+    private final Consumer<String> onAddress;
+    private final Disk disk;
+    private final LastViewFile file;
+    private final CrashReporter reporter;
+    private final boolean keepsFiles;
+    private final long announceNanos;
+    private final Set<MemberId> leftOut = new HashSet<>();
+    private final Set<MemberId> recordedLeftOut = new HashSet<>();
+    private Set<MemberId> recordedMissing = Set.of();
+    /**
+     * Reports of nodes that are not in a view yet. They may have ended while they were being admitted, and are then in
+     * the next view.
+     */
+    private final Map<MemberId, CrashReport> early = new LinkedHashMap<>();
+
+    private long number;
+    private boolean reading;
+    private boolean writing;
+    private boolean changed;
+    private boolean warned;
+    private boolean prepared;
+    private Runnable whenPrepared = () -> {};
+    private Optional<CrashReport> end = Optional.empty();
+    private volatile boolean closed;
+    /** Whether the last attempt to write the last view has failed. */
+    private volatile boolean unstored;
+
+    private long nextAnnouncementNanos = Long.MIN_VALUE;
+    private long nextRenewalNanos = Long.MIN_VALUE;
+
+    /**
+     * What has to be written.
+     *
+     * @param addresses where the message is sent if this process ends
+     */
+    private record Update(
+            Set<MemberId> leftOut, Set<MemberId> missing, LastView last, List<String> addresses, byte[] message) {}
+
+    /** @param onAddress receives the addresses of former members that are found on disk */
+    public CrashReports(
+            MemberContext context,
+            GroupState state,
+            RetainedState retained,
+            Peers peers,
+            FrameSender sender,
+            Epochs epochs,
+            Consumer<String> onAddress,
+            LogStorage storage) {
+        this.context = context;
+        this.state = state;
+        this.retained = retained;
+        this.peers = peers;
+        this.sender = sender;
+        this.epochs = epochs;
+        this.onAddress = onAddress;
+        this.disk = storage.disk();
+        this.file = new LastViewFile(disk);
+        this.reporter = context.environment().crashReporter();
+        this.keepsFiles = context.environment().keepsFiles();
+        this.announceNanos = context.settings().timing().joinRetryNanos() / 2;
+    }
+
+    // ---- after a restart
+
+    /** Reads what an earlier incarnation has written. */
+    public void begin() {
+        context.executors().records().execute(reporter::prepare);
+        if (!keepsFiles) {
+            return;
+        }
+        reading = true;
+        context.executors().storage().execute(this::read);
+    }
+
+    /** Storage executor. */
+    private void read() {
+        if (closed) {
+            return;
+        }
+        Optional<LastView> found = Optional.empty();
+        boolean isNew = false;
+        boolean isDamaged = false;
+        try {
+            found = LastViewFile.read(disk);
+            isNew = found.isEmpty();
+        } catch (DiskInUseException e) {
+            // Without the last view, this node could found another group.
+            context.execute(() -> context.explain(String.valueOf(e.getMessage())));
+            context.environment()
+                    .after(RETRY_NANOS, () -> context.executors().storage().execute(this::read));
+            return;
+        } catch (IOException e) {
+            LOG.warn(
+                    "CONSORT-H410 group={} the last view in {} can't be read: {}",
+                    context.name(),
+                    disk.where(),
+                    e.toString());
+            isDamaged = true;
+        }
+        Optional<LastView> last = found.filter(
+                one -> one.report().member().name().equals(context.self().name()));
+        boolean wasInNone = isNew;
+        boolean forgets = isDamaged;
+        context.execute(() -> {
+            reading = false;
+            // An earlier incarnation in this process may have passed the members on.
+            context.notes().lastViewLost(forgets && context.notes().others().isEmpty());
+            last.ifPresent(this::restoreLastView);
+            if (wasInNone && context.notes().others().isEmpty()) {
+                context.notes().wasWith(List.of(context.self().name()));
+            }
+        });
+    }
+
+    private void restoreLastView(LastView last) {
+        MemberId before = last.report().member();
+        LOG.info(
+                "group={} member={} previous={} view={} others={}",
+                context.name(),
+                context.self(),
+                before,
+                last.report().number(),
+                last.addresses());
+        context.notes().endedOnDisk(last.report());
+        // Under last-survivor, protocols generate lines without a timestamp.
+        if (context.settings().policy() != View.Policy.LAST_SURVIVOR) {
+            context.notes().noteLine(last.report().line(), before.incarnation());
+        }
+        if (!context.self().succeeds(before)) {
+            context.notes().noteIncarnation(before.incarnation());
+            context.finish(End.RENEWED, "the clock of this node was set back since its last start");
+            return;
+        }
+        // So the nodes of one machine can stop and start one after the other.
+        List<String> others = new ArrayList<>(last.others());
+        others.removeIf(name -> context.environment().isVacant(last.leftBehind().getOrDefault(name, "")));
+        context.notes().wasWith(others);
+        last.addresses().forEach(onAddress);
+    }
+
+    /** True until this node knows in which view it was last. Meanwhile it does not look for the group. */
+    public boolean isReading() {
+        return reading;
+    }
+
+    /**
+     * At every tick. A node that looks for the group reports the ends of its earlier incarnations to all nodes in reach. A member reports the deaths that it
+     * knows of to the others, until there is a view without the dead: the reporter may not have reached all of them.
+     */
+    public void tick(long nowNanos) {
+        if (nowNanos < nextAnnouncementNanos) {
+            return;
+        }
+        nextAnnouncementNanos = nowNanos + announceNanos;
+        if (context.phase() == Phase.JOINING) {
+            context.notes().reports().forEach(report -> send(report, peers.all(), nowNanos));
+            return;
+        }
+        for (Peer dead : peers.members()) {
+            CrashReport report = dead.crashReport();
+            if (report != null) {
+                send(report, peers.members(), nowNanos);
+            }
+        }
+    }
+
+    private void send(CrashReport report, Collection<Peer> to, long nowNanos) {
+        ByteWriter body = report.write(new ByteWriter());
+        for (Peer peer : to) {
+            if (peer.isOutboundUp()) {
+                sender.send(peer.id, FrameKind.CRASH_REPORT, body, nowNanos);
+            }
+        }
+    }
+
+    // ---- reports of others
+
+    /** The dead member's node has returned, or another member passes a report on. */
+    public void onForwardedReport(MemberId from, ByteReader in, long nowNanos) {
+        CrashReport report = CrashReport.read(in);
+        in.atEnd();
+        Peer sender = peers.find(from);
+        boolean isOwn = from.equals(report.member()) || from.succeeds(report.member());
+        if (!isOwn && (sender == null || !sender.isMember())) {
+            throw new MalformedException(
+                    "a crash report of " + report.member() + " from " + from + ", which is not a member");
+        }
+        Peer reported = peers.find(report.member());
+        if (from.succeeds(report.member()) && reported != null && (sender == null || reported.isAliveBeside(sender))) {
+            LOG.debug(
+                    "group={} {} reports that {} crashed, but it is alive at {}",
+                    context.name(),
+                    from,
+                    reported.id,
+                    reported.address());
+            return;
+        }
+        accept(report, nowNanos);
+    }
+
+    /** The reporter of the dead member's process has sent this. */
+    public void reported(MemberId dead, byte[] content, long nowNanos) {
+        ByteReader in = ByteReader.of(content);
+        CrashReport report = CrashReport.read(in);
+        in.atEnd();
+        if (!report.member().equals(dead)) {
+            throw new MalformedException("a crash report of " + report.member() + " on behalf of " + dead);
+        }
+        accept(report, nowNanos);
+    }
+
+    private void accept(CrashReport report, long nowNanos) {
+        // The node may be about to rejoin: the next view that is written either includes it, or no longer has its name.
+        if (!report.isRetained() && state.missing().crashed(report.member()) && context.phase() == Phase.MEMBER) {
+            write();
+        }
+        Peer peer = peers.find(report.member());
+        if (context.phase() != Phase.MEMBER || peer == null || !peer.isMember()) {
+            early.put(report.member(), report);
+            if (report.isOfJoiner() && context.phase() == Phase.MEMBER) {
+                // The protocol may count it already, in a view that is not committed yet.
+                epochs.crashed(report.member(), nowNanos);
+                epochs.neverEntered(report.member(), nowNanos);
+            }
+            if (early.size() > EARLY_LIMIT) {
+                early.remove(early.keySet().iterator().next());
+            }
+            return;
+        }
+        if (peer.crashReport() != null) {
+            return;
+        }
+        LOG.info("group={} member={} crashed, as reported: {}", context.name(), peer.id, report);
+        peer.crashReported(report);
+        peers.crashed(peer);
+        checkContact(peer);
+        send(report, peers.members(), nowNanos);
+    }
+
+    private void checkContact(Peer dead) {
+        CrashReport report = dead.crashReport();
+        if (report != null && report.showsContact(context.self(), state.view(), epochs.number())) {
+            dead.diedInContact();
+            peers.markDirty();
+        }
+    }
+
+    /** For the message of a blocked group: sentences about the members that seem to have crashed without a report. Empty if there are none. */
+    public String missingReports() {
+        String names = peers.members().stream()
+                .filter(peer -> peer.refusesConnections() && !peer.hasCrashed() && peer.crashReport() == null)
+                .map(peer -> peer.id.name())
+                .sorted()
+                .collect(Collectors.joining(", "));
+        return names.isEmpty()
+                ? ""
+                : "Connections to " + names
+                        + " are refused, but no crash report has arrived. Keep this node running. Check the firewall, or start "
+                        + names
+                        + " again with the same data directory. If no crash reporter could run there, CONSORT-H411 in that log says what to configure. ";
+    }
+
+    // ---- while this node is a member, or about to become one
+
+    /**
+     * Before this node is admitted: whether the others would learn what they have to know if it died right after that. If not, this call prepares it,
+     * and {@code then} runs as soon as that is done.
+     */
+    public boolean isPrepared(Runnable then) {
+        whenPrepared = then;
+        if (!prepared && !writing) {
+            write();
+        }
+        return prepared;
+    }
+
+    @Override
+    public void joined(View view, Arrival how) {
+        entered(view);
+    }
+
+    @Override
+    public void viewInstalled(View view, View before, List<String> lost) {
+        entered(view);
+    }
+
+    @Override
+    public void epochBegan(View view, Cause cause) {
+        // A member in this epoch has passed every decision of the last one, whose protocol can no longer report that.
+        leftOut.clear();
+        recordedLeftOut.clear();
+        entered(view);
+    }
+
+    @Override
+    public void protocolReplaced(View view) {
+        entered(view);
+    }
+
+    /**
+     * This member is in another view, or in another epoch. A dead member that was ahead of it may no longer be ahead.
+     */
+    private void entered(View view) {
+        if (view.number() != number) {
+            number = view.number();
+            leftOut.clear();
+            recordedLeftOut.clear();
+        }
+        state.missing().entered(view);
+        peers.members().forEach(this::checkContact);
+        for (Member member : view.members()) {
+            Optional.ofNullable(early.remove(member.id())).ifPresent(report -> accept(report, context.now()));
+        }
+        write();
+    }
+
+    /**
+     * Before another node is admitted: whether this one would remember after a crash that the other one may have the group's state. If not, this call
+     * records it.
+     */
+    public boolean recordJoiner(Member joiner) {
+        if (state.missing().add(joiner)) {
+            write();
+        }
+        return recordedMissing.contains(joiner.id());
+    }
+
+    /** A node was not admitted after all. If this one restarted, it would wait for that node. */
+    public void forget(MemberId joiner) {
+        if (state.missing().forget(joiner)) {
+            write();
+        }
+    }
+
+    /** At every tick of a member: renews the reporter's message now and then, since the certificate that has signed it may be replaced. Also writes the last view again if that has failed. */
+    public void renew(long nowNanos) {
+        if (nowNanos >= nextRenewalNanos) {
+            write();
+        }
+    }
+
+    /** See {@link org.consort.spi.protocol.ProtocolContext#leavesOut}. */
+    public boolean leavesOut(Collection<MemberId> members) {
+        if (leftOut.addAll(members)) {
+            write();
+        }
+        return recordedLeftOut.containsAll(members);
+    }
+
+    /** See {@link org.consort.spi.protocol.ProtocolContext#includes}. */
+    public void includes(MemberId member) {
+        if (leftOut.remove(member)) {
+            recordedLeftOut.remove(member);
+            write();
+        }
+    }
+
+    private void write() {
+        changed = true;
+        if (writing) {
+            return;
+        }
+        changed = false;
+        writing = true;
+        nextRenewalNanos = context.now() + RENEWAL_NANOS;
+        Update update = update(report());
+        GroupContext.GroupExecutors executors = context.executors();
+        executors.records().execute(() -> {
+            report(update);
+            if (keepsFiles) {
+                executors.storage().execute(() -> {
+                    boolean done = closed || store(update.last());
+                    context.execute(() -> written(update, done));
+                });
+            } else {
+                context.execute(() -> written(update, true));
+            }
+        });
+    }
+
+    /** What the others have to know if this member dies now. */
+    private CrashReport report() {
+        View view = state.view();
+        Set<Integer> ordinals = new HashSet<>();
+        for (Member member : view.members()) {
+            if (leftOut.contains(member.id())) {
+                ordinals.add(member.ordinal());
+            }
+        }
+        return new CrashReport(context.self(), state.epoch(), view.line(), view.number(), ordinals, false);
+    }
+
+    private Update update(CrashReport report) {
+        List<String> addresses = new ArrayList<>();
+        for (Member member : state.view().members()) {
+            if (!member.id().equals(context.self())) {
+                addresses.add(state.addressOf(member));
+            }
+        }
+        // A member that has no address here was recovered over another transport.
+        addresses.removeIf(String::isEmpty);
+        byte[] message = new byte[0];
+        try {
+            byte[] content = report.write(new ByteWriter()).toBytes();
+            message = state.mainPath().channel.crashReport(content).orElse(message);
+        } catch (IllegalStateException e) {
+            warnOnce("its crash report can't be signed: " + e.getMessage());
+        }
+        return new Update(
+                Set.copyOf(leftOut),
+                state.missing().ids(),
+                new LastView(report, List.copyOf(state.otherNames()), addressesOfOthers(), Map.of()),
+                addresses,
+                message);
+    }
+
+    /** Where the other members are, and those that may still have the group's state. */
+    private List<String> addressesOfOthers() {
+        List<String> addresses = new ArrayList<>();
+        for (Member member : state.view().members()) {
+            if (!member.id().equals(context.self())) {
+                addresses.addAll(MissingMembers.addressesOf(member));
+            }
+        }
+        addresses.addAll(state.missing().addresses());
+        return addresses;
+    }
+
+    private Map<String, String> leftBehind() {
+        Map<String, String> addresses = new TreeMap<>();
+        state.view().members().stream()
+                .filter(member -> !member.id().equals(context.self()))
+                .forEach(member -> addresses.put(member.name(), state.addressOf(member)));
+        return addresses;
+    }
+
+    /** If this fails, no outdated report is sent. */
+    private void report(Update update) {
+        try {
+            if (update.addresses().isEmpty() || update.message().length == 0) {
+                reporter.remove(key());
+            } else {
+                reporter.set(key(), update.addresses(), update.message());
+            }
+        } catch (IOException e) {
+            // The next reporter will send this one.
+            warnOnce("its crash can't be reported: " + e.getMessage());
+        } catch (IllegalArgumentException e) {
+            reporter.remove(key());
+            warnOnce("its crash can't be reported: " + e.getMessage());
+        }
+    }
+
+    private String key() {
+        return context.name() + " " + context.self();
+    }
+
+    /** Returns true if nothing is left on disk that is out of date, which would mislead the others. */
+    private boolean store(LastView last) {
+        try {
+            file.write(last);
+            unstored = false;
+            return true;
+        } catch (IOException e) {
+            if (!unstored) {
+                warn("the last view can't be saved in " + disk.where() + ": " + e);
+            }
+            unstored = true;
+        }
+        if (!file.hasWritten()) {
+            return true;
+        }
+        try {
+            file.discard();
+            return true;
+        } catch (IOException e) {
+            LOG.warn(
+                    "CONSORT-H412 group={} can't update the last-view file in {}: {}. Until it can, this"
+                            + " member does not take part in view changes that exclude a silent member",
+                    context.name(),
+                    disk.where(),
+                    e.toString());
+            return false;
+        }
+    }
+
+    private void warnOnce(String why) {
+        if (!warned) {
+            warned = true;
+            warn(why);
+        }
+    }
+
+    private void warn(String why) {
+        LOG.warn(
+                "CONSORT-H411 group={} {}. If this node crashes, half of the members or fewer can't continue without it",
+                context.name(),
+                why);
+    }
+
+    private void written(Update update, boolean done) {
+        if (done) {
+            writing = false;
+            if (unstored) {
+                nextRenewalNanos = context.now() + RETRY_NANOS;
+            }
+            recordedMissing = update.missing();
+            if (update.last().report().number() == number) {
+                recordedLeftOut.addAll(update.leftOut());
+                // The next write may remove a member that was included meanwhile.
+                recordedLeftOut.retainAll(leftOut);
+            }
+            if (changed) {
+                write();
+            }
+            if (!prepared && context.phase() == Phase.JOINING) {
+                prepared = true;
+                whenPrepared.run();
+            }
+        } else {
+            context.environment()
+                    .after(
+                            RETRY_NANOS,
+                            () -> context.execute(() -> {
+                                writing = false;
+                                write();
+                            }));
+        }
+    }
+
+    /**
+     * This member is about to end, although its process continues: sends the others what they would need to know after
+     * a crash.
+     *
+     * @param agreed whether they have a view without it, so that none waits for this
+     */
+    public void announceEnd(boolean agreed) {
+        CrashReport last = markIfRetained(report());
+        end = Optional.of(last);
+        if (!agreed) {
+            context.notes().ended(last);
+        }
+        send(last, peers.members(), context.now());
+        if (last.isRetained()) {
+            Update update = update(last);
+            // Without its transport, this member can't encode a new report. The others still need the previous one.
+            if (update.message().length > 0) {
+                context.executors().records().execute(() -> report(update));
+            }
+        }
+    }
+
+    private CrashReport markIfRetained(CrashReport last) {
+        return retained.index() > 0 ? last.retained() : last;
+    }
+
+    /** This node gives up joining. The others may count it as a member already, but it has taken part in nothing. */
+    public void announceGivingUp() {
+        // Nobody counts a joiner that has not received the group's state yet.
+        state.findView().ifPresent(view -> {
+            CrashReport last = markIfRetained(CrashReport.ofJoiner(context.self(), state.epoch(), view.line()));
+            context.notes().ended(last);
+            send(last, peers.all(), context.now());
+            Update update = update(last);
+            context.executors().records().execute(() -> report(update));
+        });
+    }
+
+    /**
+     * This member has ended.
+     *
+     * @param left whether the others have agreed on a view without it, or there are none. If not, they may wait for its report
+     * @param isSuspended whether this node is about to return. The others may then have closed their ports for the same reason, and still have the state
+     */
+    public void close(boolean left, boolean isSuspended) {
+        // The others have the group's state. If this node returns, it must hear from them before it founds the group.
+        Optional<LastView> remembered = left && !state.otherNames().isEmpty()
+                ? end.map(last -> new LastView(
+                        last,
+                        List.copyOf(state.otherNames()),
+                        addressesOfOthers(),
+                        isSuspended ? Map.of() : leftBehind()))
+                : Optional.empty();
+        // The others may not have heard that this member has left, and would wait for it.
+        boolean isAlone = left && state.view().size() == 1;
+        Optional<Update> ofProcess = end.filter(CrashReport::isRetained).map(last -> update(last.ofProcess()));
+        ofProcess.ifPresent(update -> retained.isReportedAs(key()));
+        context.executors().records().execute(() -> {
+            if (isAlone) {
+                reporter.remove(key());
+            } else {
+                reporter.send(key());
+            }
+            // If the process dies now, what it has retained dies, too, and nobody has to wait for it.
+            ofProcess.ifPresent(this::report);
+        });
+        closed = true;
+        context.executors().storage().execute(() -> {
+            if (keepsFiles && remembered.isPresent()) {
+                store(remembered.get());
+            }
+            try {
+                if (keepsFiles && left && remembered.isEmpty()) {
+                    file.delete();
+                } else {
+                    file.close();
+                }
+            } catch (IOException e) {
+                LOG.debug("group={} the last-view file can't be closed", context.name(), e);
+            }
+        });
+    }
+}

@@ -1,0 +1,530 @@
+package org.consort.host.admission.retained;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.consort.View;
+import org.consort.host.base.runtime.DataDirectory;
+import org.consort.host.base.runtime.Disk;
+import org.consort.host.base.wire.LogPosition;
+import org.consort.host.base.wire.StateCopy;
+import org.consort.host.base.wire.StateCopy.Kind;
+import org.consort.host.base.wire.StreamFraming;
+import org.consort.host.base.wire.TailCodec;
+import org.consort.host.base.wire.ViewCodec;
+import org.consort.host.durable.storage.LogFiles;
+import org.consort.host.durable.storage.SnapshotFile;
+import org.consort.host.kernel.context.GroupContext;
+import org.consort.host.kernel.log.GroupSnapshot;
+import org.consort.host.kernel.log.Lineage;
+import org.consort.host.kernel.log.StateMachineLookup;
+import org.consort.host.kernel.log.VersionLevels;
+import org.consort.host.kernel.state.GroupState;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MemoryShare;
+import org.consort.spi.protocol.UndeliveredTail;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The state that this node had as a member, from when it starts to rejoin until it is a member. If no node is left that
+ * is in the group, the one that has retained most continues with it. See {@code docs/internals/adr/0041-retained-state.md}.
+ * It is also the state from which the node continues if a member sends it the entries that it has missed ({@code
+ * docs/internals/adr/0047-incremental-rejoin.md}). A node with a log on disk keeps a copy so that it need not read its snapshot again. While the code of a node is restarted, the state
+ * waits in the file {@link LogFiles#RETAINED}.
+ *
+ * <p>Group's thread; the state itself is written and read on the transfer executor.
+ */
+public final class RetainedState {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RetainedState.class);
+
+    private final GroupContext host;
+    private final Consumer<LocalSnapshot> rescue;
+    private volatile long index;
+    private volatile long line;
+
+    /** What the protocol held after {@link #index}. A member that has died may have acknowledged it. */
+    private UndeliveredTail tail = UndeliveredTail.NONE;
+
+    /** The index by which this copy ranks; see {@link #deferTo}. */
+    private long rank;
+
+    private long epoch;
+    private volatile String protocol = "";
+    private long number;
+    private long digest;
+    private long next;
+    private volatile Set<String> others = Set.of();
+    private volatile String report = "";
+    private volatile @Nullable LocalSnapshot copy;
+    private volatile LogPosition position = LogPosition.NONE;
+    private AtomicBoolean distrusted = new AtomicBoolean();
+
+    /** Whether the present state machines have continued from the copy, and so have newer state. */
+    private boolean isResumed;
+
+    /** Whether the copy is of a durable group whose protocol may be unable to read the log. */
+    private volatile boolean isSpare;
+
+    /** Whether the group has ordered no entry of a user. */
+    private boolean isEmpty;
+
+    /** Whether the copy is in a rescue file. */
+    private boolean isRescued;
+
+    /** Whether this state, or an earlier one of this node, is in the file. */
+    private volatile boolean isOnDisk;
+
+    /** @param rescue writes a copy to a file */
+    public RetainedState(GroupContext host, Consumer<LocalSnapshot> rescue) {
+        this.host = host;
+        this.rescue = rescue;
+    }
+
+    /** The last entry of the log in this state; 0 if there is none. */
+    public long index() {
+        return index;
+    }
+
+    /** Whether this node has entries that it could not read from a log. Any thread. */
+    public boolean isOnlyInMemory() {
+        return index > 0 || isSpare && host.isLogUnreadable(protocol);
+    }
+
+    /** The type of the protocol that the group ran on when the state was retained. */
+    public String protocol() {
+        return protocol;
+    }
+
+    public StateCopy describe() {
+        return index == 0
+                ? StateCopy.NONE
+                : new StateCopy(Kind.RETAINED, false, line, epoch, rank, tail.progress(), Optional.empty());
+    }
+
+    /**
+     * Ranks this copy just below one that holds all its entries, for as long as that has its tail. A copy's rank never rises, so two nodes can't both
+     * find that theirs is the best.
+     */
+    public void deferTo(StateCopy longer) {
+        rank = Math.min(rank, longer.index());
+    }
+
+    public UndeliveredTail tail() {
+        return tail;
+    }
+
+    /** The tail can't be applied. Unless this copy has applied the most, those that have deferred to it prevail again. */
+    public void dropTail(Collection<StateCopy> otherCopies) {
+        boolean isBehind = otherCopies.stream()
+                .anyMatch(other -> other.line() == line && other.epoch() == epoch && other.appliedIndex() > index);
+        tail = isBehind ? UndeliveredTail.NONE : new UndeliveredTail(tail.progress(), List.of());
+    }
+
+    /** Names of the nodes that may have newer state. Each has to answer before this node continues with what it has. */
+    public Set<String> others() {
+        return others;
+    }
+
+    /**
+     * Names of the nodes that may have the group's state. Each has to confirm that it has none before this node founds
+     * the group or continues alone.
+     */
+    public Set<String> mayHaveState() {
+        Set<String> names = new TreeSet<>(host.notes().others());
+        names.addAll(others);
+        return names;
+    }
+
+    /**
+     * Retains the state of a member that is about to end.
+     *
+     * @param nextLine of the group that the node joins next, if all goes well. If that is another one than now, the copy is {@linkplain #save saved} when the member yields
+     */
+    public void retain(GroupState of, long nextLine) {
+        if (of.findView().isPresent() && !of.isDurable()) {
+            remember(of, nextLine);
+            take(of, false);
+        }
+    }
+
+    /**
+     * Retains the state of a member that ends without yielding to another one, in case no other node has all its entries. The member may end
+     * in the middle of a stack change, so a node without a log rejoins with a full transfer.
+     *
+     * @param hasProtocolFailed then a durable group's state may not be on disk yet
+     */
+    public void retainAsFallback(GroupState of, boolean hasProtocolFailed) {
+        if (index != 0) {
+            return;
+        }
+        try {
+            if (!of.isDurable() || hasProtocolFailed) {
+                remember(of, of.view().line());
+                take(of, of.isDurable());
+                requireFullTransfer();
+            } else if (!of.isEpochEnding() && of.missingModel().isEmpty()) {
+                take(of, false);
+            }
+        } catch (RuntimeException | Error e) {
+            // The member has to end, even if a model can't take a snapshot.
+            failed(copy, e);
+        }
+    }
+
+    private void remember(GroupState of, long nextLine) {
+        // A join that has brought nothing new leaves the tail valid.
+        if (index != of.lastIndex() || epoch != of.epoch() || line != of.view().line()) {
+            tail = of.undeliveredTail();
+            rank = of.lastIndex();
+        }
+        saveUnlessIn(of.view(), of.lastIndex(), of.lineage());
+        index = of.lastIndex();
+        epoch = of.epoch();
+        protocol = of.namedStack().protocol();
+        line = of.view().line();
+        number = of.view().number();
+        digest = of.lineage().digestAt(number);
+        next = nextLine;
+        isEmpty = of.lineage().entries() == 0;
+        others = Set.copyOf(of.otherNames());
+    }
+
+    private void take(GroupState of, boolean asSpare) {
+        close();
+        isSpare = asSpare;
+        LocalSnapshot taken =
+                new LocalSnapshot(of.head(), host.executors().transfer(), directory(), fallbackBytes(), this::failed);
+        copy = taken;
+        isRescued = false;
+        position = of.isComplete() ? of.position() : LogPosition.NONE;
+        distrusted = of.distrusted();
+        taken.take(of.machines());
+    }
+
+    private DataDirectory directory() {
+        return host.environment().dataDirectory().unrestricted();
+    }
+
+    private long fallbackBytes() {
+        return MemoryShare.STATE.of(host.environment().heapBytes());
+    }
+
+    private void failed(@Nullable LocalSnapshot lost, Throwable why) {
+        if (lost == copy) {
+            isSpare = false;
+            index = 0;
+            position = LogPosition.NONE;
+            LOG.warn(
+                    "CONSORT-H305 group={} this node can't retain the group's state while it rejoins: {}",
+                    host.requestedSettings().name(),
+                    why.toString());
+        }
+    }
+
+    /**
+     * This node has a log that begins with this snapshot, and takes precedence over a spare copy.
+     *
+     * @return whether there is a copy of the same or a later state in that log
+     */
+    public boolean logFound(GroupSnapshot.Head snapshot) {
+        if (isSpare) {
+            index = 0;
+            others = Set.of();
+        }
+        LocalSnapshot own = copy;
+        return own != null
+                && own.head().view().line() == snapshot.view().line()
+                && own.head().epoch() == snapshot.epoch()
+                && own.head().lastIndex() >= snapshot.lastIndex();
+    }
+
+    // ---- continuing from the copy
+
+    /** The position of the copy, if this node may continue from it with the entries that it has missed. */
+    public LogPosition position() {
+        return distrusted.get() ? LogPosition.NONE : position;
+    }
+
+    /** The copy that has this {@link #position}; empty if there is none. */
+    public Optional<LocalSnapshot> resumable() {
+        return position().exists() ? Optional.ofNullable(copy) : Optional.empty();
+    }
+
+    /** The state machines have continued from the copy. Until {@link #retainAgain}, they may have the only one. */
+    public void resumed() {
+        isResumed = true;
+    }
+
+    /** See {@link #resumed}. */
+    public boolean isResumed() {
+        return isResumed;
+    }
+
+    /** The join has failed. If the state machines had continued from the copy, their state replaces it. */
+    public void retainAgain(GroupState of) {
+        LocalSnapshot old = copy;
+        boolean isTrusted = position().exists() && !of.distrusted().get();
+        boolean wasResumed = isResumed;
+        if (wasResumed && old != null && (isTrusted || old.isConsumed())) {
+            if (index != 0) {
+                remember(of, of.view().line());
+            }
+            take(of, false);
+        }
+        if (wasResumed && !isTrusted) {
+            position = LogPosition.NONE;
+        }
+        isResumed = false;
+    }
+
+    /** The state must be replaced with the group's, whatever its position is. */
+    public void requireFullTransfer() {
+        position = LogPosition.NONE;
+        if (!isResumed) {
+            makeRoom();
+        }
+    }
+
+    /**
+     * Another state is about to be restored: moves the copy out of the models and out of memory, before any later task of the transfer
+     * executor. A copy that the log on disk can replace is dropped.
+     */
+    public void makeRoom() {
+        if (index == 0 && !isSpare) {
+            close();
+        } else {
+            spool();
+        }
+    }
+
+    /** Lets the copy use no object of a model. The future completes when that is so. Any thread. */
+    public CompletableFuture<Void> detachFromModels() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        spool();
+        if (copy == null || !host.executors().transfer().offer(() -> done.complete(null))) {
+            done.complete(null);
+        }
+        return done;
+    }
+
+    private void spool() {
+        LocalSnapshot present = copy;
+        if (present != null) {
+            present.spool();
+        }
+    }
+
+    // ---- while the node is suspended
+
+    /** Writes the state, if there is one, for the next node with this disk. The future completes on the transfer executor, also if that fails. */
+    public CompletableFuture<Void> writeFile() {
+        LocalSnapshot from = copy;
+        if (from == null || index == 0 || isEmpty) {
+            return CompletableFuture.runAsync(() -> {}, host.executors().transfer());
+        }
+        from.spool();
+        ByteWriter notes = new ByteWriter().putLong(rank).putLong(digest).putLong(next);
+        ViewCodec.texts(notes, List.copyOf(new TreeSet<>(others)));
+        notes.putInt(tail.progress().size());
+        tail.progress().forEach(notes::putLong);
+        notes.putInt(tail.entries().size());
+        tail.entries().forEach(entry -> TailCodec.write(notes, entry));
+        return CompletableFuture.runAsync(
+                () -> write(notes.toBytes(), from), host.executors().transfer());
+    }
+
+    private void write(byte[] notes, LocalSnapshot from) {
+        String group = host.requestedSettings().name();
+        String unfinished = LogFiles.RETAINED + ".new";
+        Disk disk = host.disk();
+        try {
+            SnapshotFile.write(disk, unfinished, out -> {
+                StreamFraming.write(out, notes);
+                from.writeTo(out);
+            });
+            disk.rename(unfinished, LogFiles.RETAINED);
+            disk.forceNames();
+            LOG.info(
+                    "group={} retained=saved dir={} index={}",
+                    group,
+                    disk.where(),
+                    from.head().lastIndex());
+        } catch (IOException | RuntimeException e) {
+            LOG.error(
+                    "CONSORT-H309 group={} the state that this node had in memory can't be saved in {}, and is lost unless another node has it",
+                    group,
+                    disk.where(),
+                    e);
+        }
+    }
+
+    /**
+     * Reads the file, unless this object has done so before. Storage executor.
+     *
+     * @return takes the state over. Run it on the group's thread
+     */
+    public Runnable readFile() throws IOException {
+        if (isOnDisk || host.disk().isMissing(LogFiles.RETAINED)) {
+            return () -> {};
+        }
+        return SnapshotFile.read(host.disk(), LogFiles.RETAINED, in -> {
+            ByteReader notes = ByteReader.of(StreamFraming.from(in).readAllBytes());
+            LocalSnapshot read = LocalSnapshot.read(in, host.executors().transfer(), directory(), fallbackBytes());
+            return () -> adopt(notes, read);
+        });
+    }
+
+    private void adopt(ByteReader notes, LocalSnapshot read) {
+        rank = notes.getLong();
+        digest = notes.getLong();
+        next = notes.getLong();
+        others = Set.copyOf(ViewCodec.texts(notes));
+        tail = new UndeliveredTail(
+                notes.getList(Integer.MAX_VALUE, ByteReader::getLong),
+                notes.getList(Integer.MAX_VALUE, TailCodec::read));
+        GroupSnapshot.Head head = read.head();
+        index = head.lastIndex();
+        epoch = head.epoch();
+        protocol = head.stack().protocol();
+        line = head.view().line();
+        number = head.view().number();
+        copy = read;
+        isOnDisk = true;
+        LOG.info("group={} retained=found index={}", host.requestedSettings().name(), index);
+    }
+
+    /** A log, or a backup that is to be restored, takes precedence over the file. */
+    public void abandonFile() {
+        if (isOnDisk) {
+            abandon();
+        }
+    }
+
+    private void deleteFile() {
+        try {
+            host.disk().delete(LogFiles.RETAINED);
+            host.disk().forceNames();
+            isOnDisk = false;
+        } catch (IOException e) {
+            LOG.warn(
+                    "CONSORT-H309 group={} the file '{}' in {} is out of date, and can't be deleted: {}",
+                    host.requestedSettings().name(),
+                    LogFiles.RETAINED,
+                    host.disk().where(),
+                    e.toString());
+        }
+    }
+
+    // ---- continuing alone, and dropping the state
+
+    /** If this process dies, the reporter sends a message with this key: the others then need not wait for this node. */
+    public void isReportedAs(String key) {
+        report = key;
+    }
+
+    /** Restores the models. Transfer executor, after {@link #makeRoom}. */
+    public GroupSnapshot.Head restore(StateMachineLookup models) throws IOException {
+        LocalSnapshot from = copy;
+        if (from == null) {
+            throw new IOException("it is gone");
+        }
+        return from.restore(models);
+    }
+
+    /** Completes {@link #restore}, as {@link GroupState#adopt} does for another node's state. Returns the reason if that is not possible. */
+    public Optional<String> completeRestore(GroupState into, GroupSnapshot.Head head) {
+        LocalSnapshot from = copy;
+        return into.machines()
+                .check(VersionLevels.of(head))
+                .or(() ->
+                        from == null ? Optional.of("the retained state is gone") : from.replayBuffered(into.machines()))
+                .or(() -> into.adopt(head));
+    }
+
+    /**
+     * This node is a member again.
+     *
+     * @param now its first view
+     * @param lineage of the group that it is in now
+     */
+    public void drop(View now, Lineage lineage) {
+        if (index != 0) {
+            saveUnlessIn(now, now.index(), lineage);
+        }
+        discard();
+    }
+
+    /** Drops the retained state, because it can't be used. */
+    public void abandon() {
+        save();
+        discard();
+    }
+
+    /** Saves this state to a file if the state that replaces it may lack some of its entries. */
+    private void saveUnlessIn(View now, long newIndex, Lineage lineage) {
+        if (index != 0 && !isResumed && (next == line ? !hasAll(now, newIndex, lineage) : now.line() != next)) {
+            save();
+        }
+    }
+
+    private boolean hasAll(View now, long newIndex, Lineage lineage) {
+        long other = lineage.digestAt(number);
+        // An operator may have forced nodes with fewer entries to continue, and they may have more by now.
+        return newIndex >= index
+                && View.forces(now.line()) == View.forces(line)
+                && (other == digest || other == Lineage.UNKNOWN && now.line() == line);
+    }
+
+    /** Writes the copy to a rescue file, once. */
+    public void save() {
+        LocalSnapshot from = copy;
+        if (from != null && !isRescued) {
+            isRescued = true;
+            rescue.accept(from);
+        }
+    }
+
+    /** The group continues with it, or an operator stops this node. */
+    public void discard() {
+        if (isOnDisk) {
+            host.executors().storage().execute(this::deleteFile);
+        }
+        release();
+    }
+
+    /** Like {@link #discard}, but leaves the file to the next node. */
+    public void release() {
+        index = 0;
+        tail = UndeliveredTail.NONE;
+        others = Set.of();
+        String told = report;
+        if (!told.isEmpty()) {
+            report = "";
+            host.executors()
+                    .records()
+                    .execute(() -> host.environment().crashReporter().remove(told));
+        }
+        close();
+    }
+
+    private void close() {
+        LocalSnapshot old = copy;
+        copy = null;
+        isSpare = false;
+        position = LogPosition.NONE;
+        isResumed = false;
+        if (old != null) {
+            old.close();
+        }
+    }
+}

@@ -1,0 +1,286 @@
+package org.consort.host.admission.transfer;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.consort.host.base.runtime.Spool;
+import org.consort.spi.protocol.Block;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The log after a snapshot, as bytes for a joiner, from the last confirmed offset on. It grows for as long as the
+ * joiner is busy with the snapshot, so only the newest part stays in memory, and the rest goes to a spool. Group's
+ * thread.
+ *
+ * <p>Records are {@code [byte kind][int length][body]}; a block's body is {@code [int origin][int entries][bytes]}.
+ */
+public final class LogTail {
+
+    /** A record of a block. */
+    public static final int BLOCK = 1;
+    /** A record of a view. */
+    public static final int VIEW = 2;
+    /** A record of the position that the joiner must have reached: {@code [long index][long digest]}. */
+    public static final int POSITION = 3;
+    /** The last record for a node that replaces its log: the first record of its protocol. */
+    public static final int CHECKPOINT = 4;
+    /** The entries after it were ordered in another term: {@code [long term]}. */
+    public static final int TERM = 5;
+
+    /** Bytes before a record's body. */
+    public static final int HEADER = 1 + 4;
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogTail.class);
+
+    /** Records go to the spool once they fill this fraction of the memory that the tail may use. */
+    private static final int MEMORY_SHARE = 8;
+
+    /** How many spools the largest possible tail fills. */
+    private static final int PARTS = 32;
+
+    /**
+     * How much it may keep.
+     *
+     * @param bytes in all
+     * @param memoryBytes of them in memory, where most of them only wait for the spool
+     */
+    public record Limits(long bytes, long memoryBytes) {}
+
+    /** A position in a spool, and the executor that may read it. */
+    record Stored(Executor executor, Source source, long offset) {}
+
+    /** Reads like {@link Spool#read}. */
+    interface Source {
+        byte[] read(long offset, int most) throws IOException;
+    }
+
+    /** A spool that begins at this offset. */
+    private record Part(Spool spool, long begin) {}
+
+    /** The executor that reads and writes spools, and a supplier of empty ones. */
+    public record Overflow(Executor executor, Supplier<Spool> spools) {}
+
+    private final Executor group;
+    private final Overflow overflow;
+    private final Limits limits;
+    private final ArrayDeque<byte[]> records = new ArrayDeque<>();
+    private final ArrayDeque<Part> spools = new ArrayDeque<>();
+    private final ArrayDeque<ByteBuffer> missed = new ArrayDeque<>();
+    private long missedBegin;
+    private long missedEnd;
+    private long memoryBegin;
+    private long begin;
+    private long end;
+    private boolean spooling;
+    private boolean failed;
+    private boolean closed;
+
+    /** Creates an empty tail. */
+    public LogTail(Executor group, Overflow overflow, Limits limits) {
+        this.group = group;
+        this.overflow = overflow;
+        this.limits = limits;
+    }
+
+    Overflow overflow() {
+        return overflow;
+    }
+
+    /** Begins an empty tail with records from a {@link RecentLog}. They are in memory anyway, so no limit applies to them. */
+    public void prepend(List<ByteBuffer> pieces) {
+        missed.addAll(pieces);
+        missedEnd = pieces.stream().mapToLong(ByteBuffer::remaining).sum();
+        memoryBegin = missedEnd;
+        begin = missedEnd;
+        end = missedEnd;
+    }
+
+    /** Appends a block; false if a bound is reached and the transfer has to begin again. */
+    public boolean append(Block block) {
+        int body = 4 + 4 + block.length();
+        ByteBuffer record = record(BLOCK, body);
+        record.putInt(block.origin()).putInt(block.entries());
+        record.put(record.position(), block.slab().bytes(), block.offset(), block.length());
+        return add(record.array());
+    }
+
+    /** Appends a view. */
+    public boolean append(byte[] view) {
+        return add(record(VIEW, view.length).put(view).array());
+    }
+
+    boolean append(int kind, byte[] body) {
+        return add(record(kind, body.length).put(body).array());
+    }
+
+    private static ByteBuffer record(int kind, int body) {
+        return ByteBuffer.allocate(HEADER + body)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .put((byte) kind)
+                .putInt(body);
+    }
+
+    private boolean add(byte[] record) {
+        records.add(record);
+        end += record.length;
+        spill();
+        return !failed && end - begin <= limits.bytes() && end - memoryBegin <= limits.memoryBytes();
+    }
+
+    /** Writes the records that are in memory to the spool, if there are many. */
+    private void spill() {
+        if (spooling || failed || closed || end - memoryBegin <= limits.memoryBytes() / MEMORY_SHARE) {
+            return;
+        }
+        // In several spools, so that the part of a long tail that the joiner has already takes no space.
+        if (spools.isEmpty() || memoryBegin - spools.getLast().begin() > limits.bytes() / PARTS) {
+            spools.add(new Part(overflow.spools().get(), memoryBegin));
+        }
+        Spool into = spools.getLast().spool();
+        List<byte[]> batch = new ArrayList<>(records);
+        long upTo = end;
+        spooling = true;
+        overflow.executor().execute(() -> {
+            boolean written = write(batch, into);
+            group.execute(() -> spooled(upTo, written));
+        });
+    }
+
+    private static boolean write(List<byte[]> batch, Spool into) {
+        try {
+            for (byte[] record : batch) {
+                into.write(record, 0, record.length);
+            }
+            return true;
+        } catch (IOException e) {
+            LOG.warn("CONSORT-H504 a state transfer restarts: the log after its snapshot can't be stored", e);
+            return false;
+        }
+    }
+
+    private void spooled(long upTo, boolean written) {
+        spooling = false;
+        failed |= !written;
+        if (written) {
+            forget(upTo);
+            dropSpools();
+            spill();
+        }
+    }
+
+    /** The joiner has everything below this offset. */
+    public void release(long offset) {
+        while (!missed.isEmpty() && missedBegin + missed.getFirst().remaining() <= offset) {
+            missedBegin += missed.removeFirst().remaining();
+        }
+        begin = Math.max(missedEnd, offset);
+        dropSpools();
+    }
+
+    /** Drops the records below this offset from memory. */
+    private void forget(long offset) {
+        while (!records.isEmpty() && memoryBegin + records.getFirst().length <= offset) {
+            memoryBegin += records.removeFirst().length;
+        }
+    }
+
+    /** Drops the spools that the joiner has completely. */
+    private void dropSpools() {
+        while (!spools.isEmpty() && !spooling && begin >= endOfFirst()) {
+            discard(spools.remove().spool());
+        }
+        if (spools.isEmpty()) {
+            forget(begin);
+        }
+    }
+
+    private long endOfFirst() {
+        return spools.stream().skip(1).mapToLong(Part::begin).findFirst().orElse(memoryBegin);
+    }
+
+    private void discard(Spool spool) {
+        overflow.executor().execute(() -> spool.discard());
+    }
+
+    /** Where it ends, counted from the end of the snapshot. */
+    public long end() {
+        return end;
+    }
+
+    /** How much was appended. */
+    long appendedBytes() {
+        return end - missedEnd;
+    }
+
+    /** How much the joiner has yet to confirm. */
+    long length() {
+        return end - begin;
+    }
+
+    /** Where to read what is at this offset; null if it is in memory. */
+    @Nullable
+    Stored stored(long offset) {
+        for (Iterator<Part> last = spools.descendingIterator(); offset < memoryBegin && last.hasNext(); ) {
+            Part part = last.next();
+            if (part.begin() <= offset) {
+                return new Stored(overflow.executor(), part.spool()::read, offset - part.begin());
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Bytes in memory from an offset on that was not released; at least one, at most this many, unless it is the end.
+     */
+    public byte[] read(long offset, int most) {
+        if (offset < missedEnd) {
+            return readMissed(offset, most);
+        }
+        byte[] out = new byte[(int) Math.min(most, Math.max(0, end - offset))];
+        int filled = 0;
+        long at = memoryBegin;
+        for (byte[] record : records) {
+            if (filled == out.length) {
+                break;
+            }
+            if (at + record.length > offset) {
+                int in = (int) Math.max(0, offset - at);
+                int part = Math.min(record.length - in, out.length - filled);
+                System.arraycopy(record, in, out, filled, part);
+                filled += part;
+            }
+            at += record.length;
+        }
+        return out;
+    }
+
+    private byte[] readMissed(long offset, int most) {
+        long in = offset - missedBegin;
+        for (ByteBuffer piece : missed) {
+            if (in < piece.remaining()) {
+                byte[] out = new byte[(int) Math.min(most, piece.remaining() - in)];
+                piece.get((int) in, out);
+                return out;
+            }
+            in -= piece.remaining();
+        }
+        throw new IllegalStateException("offset " + offset + " is beyond the missed records");
+    }
+
+    /** Releases everything. */
+    void close() {
+        closed = true;
+        missed.clear();
+        records.clear();
+        spools.forEach(part -> discard(part.spool()));
+        spools.clear();
+    }
+}

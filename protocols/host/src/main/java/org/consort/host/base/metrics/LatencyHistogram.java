@@ -1,0 +1,101 @@
+package org.consort.host.base.metrics;
+
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.LongStream;
+
+/**
+ * A histogram of durations: how many fall into each bucket, and their sum. For rare events, it also keeps the latest values and reports their
+ * percentiles. Adding a value allocates nothing. Thread-safe.
+ */
+public final class LatencyHistogram {
+
+    private static final int[] PERCENTILES = {50, 90, 99};
+
+    private final TimeUnit unit;
+    private final long[] boundsNanos;
+    private final AtomicLongArray buckets;
+    private final AtomicLong sumNanos = new AtomicLong();
+    private final long[] latestNanos;
+    private long kept;
+    private long maxNanos;
+
+    /**
+     * Creates an empty histogram.
+     *
+     * @param keep how many of the latest values are kept; 0 on a hot path
+     * @param unit of the bounds: microseconds or milliseconds
+     * @param bounds the exclusive upper bounds of the buckets, ascending
+     */
+    LatencyHistogram(int keep, TimeUnit unit, long... bounds) {
+        this.unit = unit;
+        this.boundsNanos = LongStream.of(bounds).map(unit::toNanos).toArray();
+        this.buckets = new AtomicLongArray(bounds.length + 1);
+        this.latestNanos = new long[keep];
+    }
+
+    public void add(long nanos) {
+        if (latestNanos.length > 0) {
+            keep(nanos);
+        }
+        int bucket = 0;
+        while (bucket < boundsNanos.length && nanos >= boundsNanos[bucket]) {
+            bucket++;
+        }
+        sumNanos.getAndAdd(nanos);
+        buckets.getAndIncrement(bucket);
+    }
+
+    private synchronized void keep(long nanos) {
+        latestNanos[(int) (kept++ % latestNanos.length)] = nanos;
+        maxNanos = Math.max(maxNanos, nanos);
+    }
+
+    /** The number of values that were added. */
+    public long count() {
+        long count = 0;
+        for (int bucket = 0; bucket < buckets.length(); bucket++) {
+            count += buckets.get(bucket);
+        }
+        return count;
+    }
+
+    /** The latest value; 0 if none is kept. */
+    public synchronized long lastMicros() {
+        return kept == 0 ? 0 : latestNanos[(int) ((kept - 1) % latestNanos.length)] / 1000;
+    }
+
+    /** Puts {@code NAME.histogram} and {@code NAME.sum.us}. If values are kept, also puts the last, the percentiles and the maximum. */
+    void describe(String name, Map<String, String> into) {
+        String symbol = unit == TimeUnit.MILLISECONDS ? "ms:" : "us:";
+        StringBuilder text = new StringBuilder();
+        for (int bucket = 0; bucket < boundsNanos.length; bucket++) {
+            long bound = unit.convert(boundsNanos[bucket], TimeUnit.NANOSECONDS);
+            text.append('<')
+                    .append(bound)
+                    .append(symbol)
+                    .append(buckets.get(bucket))
+                    .append(' ');
+        }
+        into.put(name + ".histogram", text + "more:" + buckets.get(boundsNanos.length));
+        into.put(name + ".sum.us", String.valueOf(sumNanos.get() / 1000));
+        describeLatest(name, into);
+    }
+
+    private synchronized void describeLatest(String name, Map<String, String> into) {
+        if (kept == 0) {
+            return;
+        }
+        long[] sorted = Arrays.copyOf(latestNanos, (int) Math.min(kept, latestNanos.length));
+        Arrays.sort(sorted);
+        for (int percentile : PERCENTILES) {
+            int rank = (sorted.length * percentile + 99) / 100;
+            into.put(name + ".p" + percentile + ".us", String.valueOf(sorted[rank - 1] / 1000));
+        }
+        into.put(name + ".last.us", String.valueOf(lastMicros()));
+        into.put(name + ".max.us", String.valueOf(maxNanos / 1000));
+    }
+}

@@ -1,0 +1,230 @@
+package org.consort.host.base.runtime;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.security.AccessController;
+import java.security.PrivilegedAction;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.consort.Registration;
+import org.consort.host.base.runtime.Environment.TaskExecutor;
+import org.consort.internal.Daemons;
+import org.consort.spi.Blocking;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The JVM's own threads, clock and random numbers. Its threads are daemons: a node does not keep a process alive. */
+public final class JvmEnvironment implements Environment, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(JvmEnvironment.class);
+
+    private static final long KEEP_ALIVE_SECONDS = 5;
+
+    private final JvmPauses pauses = new JvmPauses();
+    private final SecureRandom random = new SecureRandom();
+    private final DataDirectory dataDirectory;
+    private final boolean keepsFiles;
+    private final CrashReporter crashReporter;
+    private final ScheduledExecutorService alarms;
+
+    /** Roles do not share threads: a late interrupt that was meant for a callback would close the file of a log. */
+    private final Map<String, ThreadPoolExecutor> threadsByRole = new ConcurrentHashMap<>();
+    /** The latest of each group, in case the group does not end in time to close it. */
+    private final Map<String, JvmDisk> disks = new ConcurrentHashMap<>();
+
+    /**
+     * Creates an environment whose files go to this directory.
+     *
+     * @param keepsFiles false if the directory is only a temporary one
+     */
+    public JvmEnvironment(String nodeName, Path dataDirectory, boolean keepsFiles) {
+        this(nodeName, dataDirectory, keepsFiles, JvmCrashReporter.INSTANCE);
+    }
+
+    /** Creates an environment for a node that can crash without its JVM, as in a test. */
+    public JvmEnvironment(String nodeName, Path dataDirectory, boolean keepsFiles, CrashReporter crashReporter) {
+        this.crashReporter = crashReporter;
+        this.dataDirectory = new DataDirectory(dataDirectory);
+        this.dataDirectory.deleteStaleTempDirectories();
+        this.keepsFiles = keepsFiles;
+        this.alarms = Executors.newSingleThreadScheduledExecutor(named("consort-" + nodeName + "-alarms"));
+        crashReporter.nodeOpened();
+    }
+
+    @Override
+    public TaskExecutor executor(String group, String role) {
+        Executor threads = threadsByRole.computeIfAbsent(role, unused -> newPool());
+        return new SerialExecutor("consort-" + group + "-" + role, task -> start(task, threads));
+    }
+
+    private void start(Runnable task, Executor threads) {
+        try {
+            threads.execute(task);
+        } catch (OutOfMemoryError e) {
+            after(TimeUnit.SECONDS.toNanos(1), () -> start(task, threads));
+            LOG.warn(
+                    "CONSORT-H124 a thread can't be started, and its tasks wait for a second; check the process limits: {}",
+                    e.toString());
+        }
+    }
+
+    /** Any caller can cause a new thread. It must inherit nothing, or it would keep the class loaders on that caller's stack in memory. */
+    @SuppressWarnings("removal") // Up to Java 23, a thread inherits an access control context.
+    private static Thread detachedThread(Runnable task) {
+        Thread thread = AccessController.doPrivileged(
+                (PrivilegedAction<Thread>) () -> new Thread(null, task, "consort-pooled", 0, false));
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    private static ThreadPoolExecutor newPool() {
+        return new ThreadPoolExecutor(
+                0,
+                Integer.MAX_VALUE,
+                KEEP_ALIVE_SECONDS,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                JvmEnvironment::detachedThread);
+    }
+
+    @Override
+    public TaskExecutor pool(String name, int threads) {
+        return new WorkerPool(name, threads, check -> after(WorkerPool.STALL_NANOS, check));
+    }
+
+    @Override
+    public boolean mayBlock() {
+        return true;
+    }
+
+    @Override
+    public Registration after(long delayNanos, Runnable task) {
+        try {
+            Future<?> scheduled = alarms.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+            return () -> scheduled.cancel(false);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("a task was scheduled after the node was closed", e);
+            return () -> {};
+        }
+    }
+
+    @Override
+    public void runWhenIdle(long delayMillis, Runnable task) {
+        try {
+            alarms.schedule(() -> Daemons.start(task, "consort-idle"), delayMillis, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("an idle task was submitted after the node was closed", e);
+        }
+    }
+
+    @Override
+    public void await(CompletableFuture<?> future, long limitNanos) {
+        // A caller that closes a node in an interrupted thread still wants it to leave its groups.
+        Blocking.awaitUninterruptibly(future, limitNanos);
+    }
+
+    @Override
+    public long collectionNanos() {
+        return pauses.collectionNanos();
+    }
+
+    @Override
+    public long processorNanos() {
+        return pauses.processorNanos();
+    }
+
+    @Override
+    public long heapBytes() {
+        return Runtime.getRuntime().maxMemory();
+    }
+
+    @Override
+    public long random() {
+        return random.nextLong();
+    }
+
+    @Override
+    public long wallClockMillis() {
+        return System.currentTimeMillis();
+    }
+
+    @Override
+    public List<String> addressesOf(String host) throws IOException {
+        return Arrays.stream(InetAddress.getAllByName(host))
+                .map(InetAddress::getHostAddress)
+                .toList();
+    }
+
+    @Override
+    public Disk disk(String group) {
+        JvmDisk disk = new JvmDisk(dataDirectory.path().resolve("log-" + group));
+        disks.put(group, disk);
+        return disk;
+    }
+
+    @Override
+    public boolean isVacant(String address) {
+        Matcher loopback =
+                Pattern.compile("(127(?:\\.\\d+){3}|\\[[0:]+:1]):(\\d{1,5})").matcher(address);
+        if (!loopback.matches()) {
+            return false;
+        }
+        try (Socket socket = new Socket()) {
+            // A socket that does not listen lets a starting node bind the same port.
+            socket.setReuseAddress(true);
+            socket.bind(new InetSocketAddress(loopback.group(1), Integer.parseInt(loopback.group(2))));
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public boolean keepsFiles() {
+        return keepsFiles;
+    }
+
+    @Override
+    public DataDirectory dataDirectory() {
+        return dataDirectory;
+    }
+
+    @Override
+    public CrashReporter crashReporter() {
+        return crashReporter;
+    }
+
+    @Override
+    public void close() {
+        if (alarms.isShutdown()) {
+            return;
+        }
+        alarms.shutdownNow();
+        // Not a shutdown, because a group that ends late still has futures to complete.
+        threadsByRole.values().forEach(threads -> threads.setKeepAliveTime(0, TimeUnit.SECONDS));
+        crashReporter.nodeClosed();
+        disks.values().forEach(JvmDisk::close);
+    }
+
+    private static ThreadFactory named(String name) {
+        return task -> Daemons.create(task, name);
+    }
+}

@@ -1,0 +1,49 @@
+package org.consort.host.base.runtime;
+
+import com.sun.management.OperatingSystemMXBean;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads the JVM's counters of garbage collection and processor time. A runtime image may lack the modules for them. Any thread. */
+final class JvmPauses {
+
+    private static final Logger LOG = LoggerFactory.getLogger(JvmPauses.class);
+
+    private LongSupplier collectionNanos = () -> 0;
+    private LongSupplier processorNanos = System::nanoTime;
+
+    JvmPauses() {
+        try {
+            // ZGC and Shenandoah report their concurrent work as "Cycles", which do not stop the application.
+            List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans().stream()
+                    .filter(collector -> !collector.getName().endsWith("Cycles"))
+                    .toList();
+            collectionNanos = () -> totalNanos(collectors);
+            if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
+                processorNanos = system::getProcessCpuTime;
+            }
+        } catch (LinkageError e) {
+            LOG.debug("the module java.management or jdk.management is not available", e);
+        }
+    }
+
+    private static long totalNanos(List<GarbageCollectorMXBean> collectors) {
+        long millis = 0;
+        for (int i = 0; i < collectors.size(); i++) {
+            millis += Math.max(0, collectors.get(i).getCollectionTime());
+        }
+        return millis * 1_000_000;
+    }
+
+    long collectionNanos() {
+        return collectionNanos.getAsLong();
+    }
+
+    long processorNanos() {
+        return processorNanos.getAsLong();
+    }
+}

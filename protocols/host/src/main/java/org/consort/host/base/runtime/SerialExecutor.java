@@ -1,0 +1,79 @@
+package org.consort.host.base.runtime;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs tasks one at a time, in order, on threads that it shares with other executors. It occupies a thread only while it has tasks, and gives that
+ * thread its name and the context class loader of its creator. Each task happens before the next one. Thread-safe.
+ */
+final class SerialExecutor implements Environment.TaskExecutor {
+
+    private final String name;
+    private final Executor threads;
+    private final @Nullable ClassLoader classes = Thread.currentThread().getContextClassLoader();
+    private final Runnable drain = this::drain;
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private boolean isDraining;
+    private boolean isClosed;
+
+    /** @param threads must accept every task, and never make one wait for another, because tasks may block */
+    SerialExecutor(String name, Executor threads) {
+        this.name = name;
+        this.threads = threads;
+    }
+
+    @Override
+    public boolean offer(Runnable task) {
+        synchronized (this) {
+            if (isClosed) {
+                return false;
+            }
+            tasks.add(task);
+            if (isDraining) {
+                return true;
+            }
+            isDraining = true;
+        }
+        threads.execute(drain);
+        return true;
+    }
+
+    private void drain() {
+        Thread thread = Thread.currentThread();
+        if (!thread.getName().equals(name)) {
+            thread.setName(name);
+        }
+        thread.setContextClassLoader(classes);
+        for (Runnable task = next(); task != null; task = next()) {
+            // The task before may have left its thread interrupted.
+            Thread.interrupted();
+            try {
+                task.run();
+            } catch (Throwable e) {
+                report(thread, e);
+            }
+        }
+        thread.setContextClassLoader(null);
+    }
+
+    private static void report(Thread thread, Throwable failure) {
+        try {
+            thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
+        } catch (Throwable e) {
+            // The JVM ignores this too. The remaining tasks must still run.
+        }
+    }
+
+    private synchronized @Nullable Runnable next() {
+        isDraining = !tasks.isEmpty();
+        return tasks.poll();
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+    }
+}

@@ -1,0 +1,236 @@
+package org.consort.host.base.runtime;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Bytes that are written once and read at any offset: in memory while they are few, then in a temporary file, so that a large
+ * state costs little memory. Used by one thread at a time.
+ */
+public final class Spool extends OutputStream {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Spool.class);
+    private static final int PIECE_BYTES = 1 << 18;
+    private static final int MEMORY_LIMIT_BYTES = 1 << 23;
+
+    private final DataDirectory directory;
+    private final long fallbackBytes;
+    private final List<byte[]> pieces = new ArrayList<>();
+    private @Nullable FileChannel file;
+    private byte[] open = new byte[PIECE_BYTES];
+    private long memoryBytes;
+    private int used;
+    private long flushed;
+    private @Nullable IOException failure;
+
+    /** Creates an empty spool; if it needs a file, that is in this directory. */
+    public Spool(DataDirectory directory) {
+        this(directory, MEMORY_LIMIT_BYTES);
+    }
+
+    /** Creates an empty spool that keeps about this many bytes in memory. */
+    public Spool(DataDirectory directory, long memoryBytes) {
+        this(directory, memoryBytes, 0);
+    }
+
+    /** Creates an empty spool that keeps up to {@code fallbackBytes} in memory if it can't write its file. */
+    public Spool(DataDirectory directory, long memoryBytes, long fallbackBytes) {
+        this.directory = directory;
+        this.memoryBytes = memoryBytes;
+        this.fallbackBytes = fallbackBytes;
+    }
+
+    /** How many bytes were written. */
+    public long length() {
+        return flushed + used;
+    }
+
+    /** Throws the exception with which the disk has failed a write, if any. The writer may have wrapped or ignored it. */
+    public void checkWritten() throws IOException {
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    @Override
+    public void write(int value) throws IOException {
+        if (used == open.length) {
+            flushPiece();
+        }
+        open[used++] = (byte) value;
+    }
+
+    @Override
+    public void write(byte[] source, int offset, int length) throws IOException {
+        int at = offset;
+        int left = length;
+        while (left > 0) {
+            if (used == open.length) {
+                flushPiece();
+            }
+            int part = Math.min(left, open.length - used);
+            System.arraycopy(source, at, open, used, part);
+            used += part;
+            at += part;
+            left -= part;
+        }
+    }
+
+    private void flushPiece() throws IOException {
+        if (flushed < memoryBytes || !writePiece()) {
+            pieces.add(open);
+            open = new byte[PIECE_BYTES];
+        }
+        flushed += used;
+        used = 0;
+    }
+
+    /** Returns false if the disk has failed, and all earlier pieces are now in memory. */
+    private boolean writePiece() throws IOException {
+        try {
+            if (file == null) {
+                file = PrivateDirectory.openTemporaryFile(directory.path(), ".spool");
+            }
+            directory.checkSpace(used);
+            writeFully(file, ByteBuffer.wrap(open, 0, used));
+            return true;
+        } catch (IOException e) {
+            if (flushed >= fallbackBytes) {
+                failure = e;
+                throw e;
+            }
+            moveToMemory();
+            return false;
+        }
+    }
+
+    private void moveToMemory() throws IOException {
+        List<byte[]> written = new ArrayList<>();
+        for (long at = (long) pieces.size() * PIECE_BYTES; at < flushed; at += PIECE_BYTES) {
+            written.add(read(at, PIECE_BYTES));
+        }
+        pieces.addAll(written);
+        memoryBytes = fallbackBytes;
+        if (file != null) {
+            file.close();
+            file = null;
+        }
+    }
+
+    private static void writeFully(FileChannel to, ByteBuffer bytes) throws IOException {
+        while (bytes.hasRemaining()) {
+            to.write(bytes);
+        }
+    }
+
+    /**
+     * Reads from an offset.
+     *
+     * @return at least one byte, at most this many; empty at the end
+     */
+    public byte[] read(long offset, int most) throws IOException {
+        long memory = (long) pieces.size() * PIECE_BYTES;
+        int wanted = (int) Math.min(most, length() - offset);
+        if (wanted <= 0) {
+            return new byte[0];
+        }
+        if (offset < memory) {
+            int in = (int) (offset % PIECE_BYTES);
+            return copy(pieces.get((int) (offset / PIECE_BYTES)), in, Math.min(wanted, PIECE_BYTES - in));
+        }
+        FileChannel from = file;
+        if (from == null || offset >= flushed) {
+            return copy(open, (int) (offset - flushed), Math.min(wanted, (int) (length() - offset)));
+        }
+        ByteBuffer part = ByteBuffer.allocate((int) Math.min(wanted, flushed - offset));
+        while (part.hasRemaining() && from.read(part, offset - memory + part.position()) >= 0) {
+            continue;
+        }
+        return part.array();
+    }
+
+    private static byte[] copy(byte[] from, int offset, int length) {
+        return java.util.Arrays.copyOfRange(from, offset, offset + length);
+    }
+
+    /** This spool as a stream for a model. Closing that stream does not discard what was written. */
+    public OutputStream output() {
+        return new OutputStream() {
+            @Override
+            public void write(int value) throws IOException {
+                Spool.this.write(value);
+            }
+
+            @Override
+            public void write(byte[] source, int offset, int length) throws IOException {
+                Spool.this.write(source, offset, length);
+            }
+        };
+    }
+
+    /** Everything from the beginning on, read as a stream. */
+    public InputStream open() {
+        return new InputStream() {
+            private long at;
+            private byte[] piece = new byte[0];
+            private int next;
+
+            @Override
+            public int read() throws IOException {
+                if (next == piece.length && !fill()) {
+                    return -1;
+                }
+                return piece[next++] & 0xff;
+            }
+
+            @Override
+            public int read(byte[] into, int offset, int length) throws IOException {
+                if (length == 0) {
+                    return 0;
+                }
+                if (next == piece.length && !fill()) {
+                    return -1;
+                }
+                int part = Math.min(length, piece.length - next);
+                System.arraycopy(piece, next, into, offset, part);
+                next += part;
+                return part;
+            }
+
+            private boolean fill() throws IOException {
+                piece = Spool.this.read(at, PIECE_BYTES);
+                at += piece.length;
+                next = 0;
+                return piece.length > 0;
+            }
+        };
+    }
+
+    /** Closes a spool whose content nobody needs, and only logs a failure. */
+    public void discard() {
+        try {
+            close();
+        } catch (IOException e) {
+            LOG.warn("CONSORT-H503 a temporary file of a state transfer can't be deleted", e);
+        }
+    }
+
+    /** Releases memory and file. */
+    @Override
+    public void close() throws IOException {
+        pieces.clear();
+        open = new byte[0];
+        FileChannel opened = file;
+        if (opened != null) {
+            opened.close();
+        }
+    }
+}

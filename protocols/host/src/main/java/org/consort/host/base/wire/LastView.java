@@ -1,0 +1,42 @@
+package org.consort.host.base.wire;
+
+import java.util.List;
+import java.util.Map;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
+
+/**
+ * What a node keeps on disk of the last view that its member was in.
+ *
+ * @param report what the other members have to know if this node crashes
+ * @param others names of the other members, and of those that the group continued without although they may be alive
+ * @param addresses of all these, each with the name of its transport
+ * @param leftBehind if the member left cleanly, the address of each other member by its name; otherwise empty
+ */
+public record LastView(
+        CrashReport report, List<String> others, List<String> addresses, Map<String, String> leftBehind) {
+
+    public LastView {
+        others = List.copyOf(others);
+        addresses = List.copyOf(addresses);
+    }
+
+    public ByteWriter write(ByteWriter out) {
+        report.write(out);
+        ViewCodec.texts(out, others);
+        ViewCodec.texts(out, addresses);
+        return out.putTexts(leftBehind);
+    }
+
+    /**
+     * Reads one.
+     *
+     * @throws MalformedException if it is malformed
+     */
+    public static LastView read(ByteReader in) {
+        LastView read = new LastView(CrashReport.read(in), ViewCodec.texts(in), ViewCodec.texts(in), in.getTexts());
+        in.atEnd();
+        return read;
+    }
+}

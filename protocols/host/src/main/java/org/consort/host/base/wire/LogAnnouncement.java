@@ -1,0 +1,96 @@
+package org.consort.host.base.wire;
+
+import java.util.List;
+import org.consort.Member;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.protocol.MemberCodec;
+
+/**
+ * What a node with a log on disk tells another node, so that their protocols can work together although they are not in one view.
+ *
+ * @param sender the process, with its disk and its address on the transport that it runs on
+ * @param copy its group's ID, its epoch, and the last entry that it has applied
+ * @param timeline of that entry; see {@link org.consort.host.kernel.log.Lineage#timelineAt}
+ * @param protocols as in {@link JoinRequest}
+ * @param abstractions as in {@link JoinRequest}
+ * @param viewWithout the number of the sender's view if the receiver is not in it; otherwise 0
+ * @param acceptedIndex the index in the receiver's last announcement; 0 if there was none
+ * @param refusal why the sender does not work with the receiver
+ */
+public record LogAnnouncement(
+        Member sender,
+        StateCopy copy,
+        long timeline,
+        Activity activity,
+        List<String> protocols,
+        List<String> abstractions,
+        boolean wantsAnswer,
+        long viewWithout,
+        long acceptedIndex,
+        Refusal refusal) {
+    /** @param why for the operator */
+    public record Refusal(Cause cause, String why) {
+        public static final Refusal NONE = new Refusal(Cause.NONE, "");
+
+        public boolean exists() {
+            return cause != Cause.NONE;
+        }
+    }
+
+    /** Why a node is refused. */
+    public enum Cause {
+        NONE,
+        /** It lacks a module, or its heap is too small. */
+        UNFIT,
+        /** Its log has another group ID, or another history. */
+        OTHER_LOG,
+        /** Another living process has its name. */
+        DUPLICATE
+    }
+
+    /** What the sender does with its log. */
+    public enum Activity {
+        /** Its protocol does not run. */
+        PARKED,
+        /** It takes part, or will soon, but can't send a snapshot now. */
+        BUSY,
+        /** It writes the first snapshot of a new log. */
+        WRITING,
+        /** It can't write that snapshot. */
+        FAILING,
+        READY;
+
+        public boolean isUnwritten() {
+            return this == WRITING || this == FAILING;
+        }
+    }
+
+    public ByteWriter write(ByteWriter out) {
+        ViewCodec.write(out, sender);
+        copy.write(out).putLong(timeline).putByte(activity.ordinal());
+        ViewCodec.texts(out, protocols);
+        ViewCodec.texts(out, abstractions);
+        return out.putFlag(wantsAnswer)
+                .putLong(viewWithout)
+                .putLong(acceptedIndex)
+                .putByte(refusal.cause().ordinal())
+                .putText(refusal.why());
+    }
+
+    public static LogAnnouncement read(ByteReader in) {
+        LogAnnouncement read = new LogAnnouncement(
+                MemberCodec.read(in),
+                StateCopy.read(in),
+                in.getLong(),
+                in.getEnum(Activity.values()),
+                ViewCodec.texts(in),
+                ViewCodec.texts(in),
+                in.getFlag(),
+                in.getLong(),
+                in.getLong(),
+                new Refusal(in.getEnum(Cause.values()), in.getText()));
+        in.atEnd();
+        return read;
+    }
+}

@@ -1,0 +1,207 @@
+package org.consort.host.change.stack;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.Outcome;
+import org.consort.Receipt;
+import org.consort.VoterId;
+import org.consort.host.base.wire.FrameKind;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.context.MemberContext.Phase;
+import org.consort.host.kernel.peers.FrameSender;
+import org.consort.host.kernel.peers.Peer;
+import org.consort.host.kernel.peers.Peers;
+import org.consort.host.kernel.state.GroupState;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.protocol.VoterSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks an operator's request for other voters, and repeats it to all members until the protocol has committed it. The request names the voters
+ * that it expects, so a repetition changes nothing. Group's thread.
+ */
+public final class VoterChanges {
+
+    private static final int TIMEOUT_FACTOR = 5;
+    private static final int VOTER_LIMIT = 255;
+
+    /** @param again repeats the request from the start; empty unless the group still gives out votes by itself */
+    private record Request(
+            Optional<Runnable> again,
+            List<VoterId> expected,
+            List<VoterId> wanted,
+            long untilNanos,
+            CompletableFuture<Outcome<List<VoterId>>> outcome) {}
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final Peers peers;
+    private final FrameSender sender;
+    private @Nullable Request request;
+
+    public VoterChanges(MemberContext context, GroupState state, Peers peers, FrameSender sender) {
+        this.context = context;
+        this.state = state;
+        this.peers = peers;
+        this.sender = sender;
+    }
+
+    /** See {@link org.consort.Group#changeVoters}. */
+    public void begin(Set<String> remove, Set<String> add, CompletableFuture<Outcome<List<VoterId>>> outcome) {
+        List<VoterId> voters = state.voters().ids();
+        if (context.phase() != Phase.MEMBER || state.isDurable() && voters.isEmpty()) {
+            settle(
+                    outcome,
+                    new Outcome.NotExecuted<>(
+                            Outcome.Reason.NOT_A_MEMBER,
+                            "this node has not joined the group yet: "
+                                    + context.status().stateDetail()));
+            return;
+        }
+        List<VoterId> added = new TreeSet<>(add)
+                .stream()
+                        .flatMap(name -> state.view().member(name).stream())
+                        .map(VoterId::of)
+                        .toList();
+        List<VoterId> wanted = new ArrayList<>(voters);
+        wanted.removeIf(voter -> remove.contains(voter.name()) && !added.contains(voter));
+        added.stream().filter(voter -> !voters.contains(voter)).forEach(wanted::add);
+        Optional<String> refusal = refusal()
+                .or(() -> wrongName(remove, add, wanted))
+                .or(() -> lostMajority(voters))
+                .or(() -> lostMajority(wanted));
+        if (refusal.isPresent()) {
+            settle(outcome, new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, refusal.get()));
+            return;
+        }
+        long timeoutNanos = TIMEOUT_FACTOR * context.settings().timing().suspicionNanos();
+        Optional<Runnable> again = state.voters().stage() == VoterSet.Stage.FIXED
+                ? Optional.empty()
+                : Optional.of(() -> begin(remove, add, outcome));
+        request = new Request(again, voters, wanted, context.now() + timeoutNanos, outcome);
+        tick(context.now());
+    }
+
+    private Optional<String> refusal() {
+        if (!state.isDurable()) {
+            return Optional.of(
+                    "the group is in memory, where every member votes. Only a durable group has fixed voters");
+        }
+        if (!context.security().mayChange(context.self().name())) {
+            return Optional.of(context.security().onlyOperators(context.self().name()));
+        }
+        return Optional.ofNullable(request)
+                .map(other -> "this node is already changing the voters; wait for the outcome");
+    }
+
+    private Optional<String> wrongName(Set<String> remove, Set<String> add, List<VoterId> wanted) {
+        List<String> voters = names(state.voters().ids());
+        for (String name : new TreeSet<>(remove)) {
+            if (!voters.contains(name) && !state.voters().awaited(state.view()).contains(name)) {
+                return Optional.of("'" + name + "' is not a voter. The voters are " + String.join(", ", voters));
+            }
+        }
+        for (String name : new TreeSet<>(add)) {
+            if (state.view().member(name).isEmpty()) {
+                return Optional.of("'" + name + "' is not a member. Start that node, and wait until it has joined");
+            }
+            if (names(wanted).indexOf(name) != names(wanted).lastIndexOf(name)) {
+                return Optional.of(
+                        "'" + name + "' is a voter with another disk. If that disk is lost, replace the voter");
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> lostMajority(List<VoterId> voters) {
+        if (voters.isEmpty() || voters.size() > VOTER_LIMIT) {
+            return Optional.of("a group needs 1 to " + VOTER_LIMIT + " voters");
+        }
+        List<VoterId> missing =
+                voters.stream().filter(voter -> !isReachable(voter)).toList();
+        return 2 * missing.size() < voters.size()
+                ? Optional.empty()
+                : Optional.of("the voters " + String.join(", ", names(voters)) + " have no majority without "
+                        + String.join(", ", names(missing)) + ". Start the missing voters first");
+    }
+
+    private boolean isReachable(VoterId voter) {
+        Optional<MemberId> member = voter.memberOf(state.view()).map(Member::id);
+        return member.equals(Optional.of(context.self()))
+                || member.map(peers::find)
+                        .filter(peer -> !peer.isGone() && !peer.isSuspected())
+                        .isPresent();
+    }
+
+    private static List<String> names(Collection<VoterId> voters) {
+        return voters.stream().map(VoterId::name).toList();
+    }
+
+    /** Called at every tick of a member. */
+    public void tick(long nowNanos) {
+        Request open = request;
+        if (open == null) {
+            return;
+        }
+        List<VoterId> voters = state.voters().ids();
+        if (voters.equals(open.wanted()) && state.voters().stage() == VoterSet.Stage.FIXED) {
+            request = null;
+            settle(open.outcome(), new Outcome.Done<>(Receipt.NONE, voters));
+        } else if (open.again().isPresent()
+                && voters.size() > open.expected().size()
+                && voters.containsAll(open.expected())) {
+            // A joiner got its vote first. That is no conflict between operators.
+            request = null;
+            open.again().get().run();
+        } else if (!voters.equals(open.expected()) || nowNanos >= open.untilNanos()) {
+            request = null;
+            settle(
+                    open.outcome(),
+                    new Outcome.Unknown<>(
+                            "the change has not been committed; the voters are now " + String.join(", ", names(voters))
+                                    + ". Check that the new voters' disks work, and that the leader accepts this node as an operator"));
+        } else {
+            ByteWriter body = write(write(new ByteWriter(), open.expected()), open.wanted());
+            peers.members().forEach(peer -> sender.send(peer.id, FrameKind.VOTERS, body, nowNanos));
+            state.protocol().changeVoters(open.expected(), open.wanted(), nowNanos);
+        }
+    }
+
+    /** Another node repeats its operator's request. */
+    public void onRequest(Peer from, ByteReader in, long nowNanos) {
+        List<VoterId> expected = read(in);
+        List<VoterId> wanted = read(in);
+        in.atEnd();
+        if (context.phase() == Phase.MEMBER
+                && from.isMember()
+                && context.security().mayChange(from.id.name())) {
+            state.protocol().changeVoters(expected, wanted, nowNanos);
+        }
+    }
+
+    private static ByteWriter write(ByteWriter out, List<VoterId> voters) {
+        return out.putList(voters, (to, voter) -> to.putId(new MemberId(voter.name(), voter.disk())));
+    }
+
+    private static List<VoterId> read(ByteReader in) {
+        List<VoterId> voters = in.getList(VOTER_LIMIT, ByteReader::getId).stream()
+                .map(id -> new VoterId(id.name(), id.incarnation()))
+                .toList();
+        in.check(
+                !voters.isEmpty() && Set.copyOf(names(voters)).size() == voters.size(),
+                "no voters, or a duplicate voter");
+        return voters;
+    }
+
+    private void settle(CompletableFuture<Outcome<List<VoterId>>> waiting, Outcome<List<VoterId>> outcome) {
+        context.executors().callbacks().execute(() -> waiting.complete(outcome));
+    }
+}

@@ -1,0 +1,477 @@
+package org.consort.host.change.update;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Delivery;
+import org.consort.Group.Condition.Kind;
+import org.consort.Outcome;
+import org.consort.host.base.runtime.Spool;
+import org.consort.host.kernel.context.Conditions;
+import org.consort.host.kernel.context.End;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.context.MemberContext.Phase;
+import org.consort.host.kernel.log.ModelStandIn;
+import org.consort.host.kernel.log.ModelVersion;
+import org.consort.host.kernel.log.StateMachineLookup;
+import org.consort.host.kernel.models.MemberModels;
+import org.consort.host.kernel.models.ModelContext;
+import org.consort.host.kernel.models.ModelSlot;
+import org.consort.host.kernel.state.GroupState;
+import org.consort.host.kernel.submission.SubmissionQueue;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Updates the models' state machines while the member runs. It waits until this member's submissions to the old machine are answered, saves
+ * the state at an index of the log, keeps the machine's entries from there on, restores the state into the new machine, and gives it the
+ * kept entries. A model that the group does not have has no state, so its machine is simply created or stopped. Group's thread.
+ */
+public final class ModelBundleUpdates {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ModelBundleUpdates.class);
+    private static final long DRAIN_NANOS = 2_000_000_000L;
+    private static final long POLL_NANOS = 2_000_000L;
+    private static final int BUFFER_BYTES = 1 << 16;
+
+    /** A model that is being updated, or is about to be. */
+    private final class Update {
+        final ModelSlot slot;
+        final CompletableFuture<Boolean> gone;
+        final Spool state = new Spool(context.environment().dataDirectory().unrestricted());
+        Optional<CompletableFuture<Boolean>> back = Optional.empty();
+        boolean settled;
+        boolean isOverdue;
+        long index;
+
+        /** Transfer executor. */
+        boolean isSaved;
+
+        @Nullable
+        StateMachine old;
+
+        @Nullable
+        ModelStandIn standIn;
+
+        Update(ModelSlot slot, CompletableFuture<Boolean> gone) {
+            this.slot = slot;
+            this.gone = gone;
+        }
+
+        void copyStateTo(OutputStream out) throws IOException {
+            if (!isSaved) {
+                throw new IOException("the state of model '" + slot.name() + "' was not saved");
+            }
+            state.open().transferTo(out);
+        }
+
+        Outcome.NotExecuted<?> refusal() {
+            return ModelBundleUpdates.refusal(slot.name());
+        }
+    }
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final MemberModels models;
+    private final SubmissionQueue submissions;
+    private final RollingUpgrade upgrade;
+    private final Conditions.Source missing;
+    private final Conditions.Source notStarted;
+
+    private final Map<Integer, Update> updates = new LinkedHashMap<>();
+
+    /** The stand-ins of the models that the group has added, but that could not start here. */
+    private final Map<String, ModelStandIn> postponed = new LinkedHashMap<>();
+
+    public ModelBundleUpdates(
+            MemberContext context,
+            GroupState state,
+            MemberModels models,
+            SubmissionQueue submissions,
+            RollingUpgrade upgrade) {
+        this.context = context;
+        this.state = state;
+        this.models = models;
+        this.submissions = submissions;
+        this.upgrade = upgrade;
+        this.missing = context.conditions().source(Kind.MODEL_MISSING);
+        this.notStarted = context.conditions().source(Kind.TRANSFER_FAILING);
+    }
+
+    /** The answer to submitters while a model is being updated. */
+    static Outcome.NotExecuted<?> refusal(String name) {
+        return new Outcome.NotExecuted<>(
+                Outcome.Reason.BUSY, "model '" + name + "' is being replaced at this node; try again in a moment");
+    }
+
+    /** The name of a model that is being updated; empty if there is none. */
+    public Optional<String> updating() {
+        return updates.values().stream()
+                .map(update -> update.slot)
+                .filter(ModelSlot::isEnabled)
+                .findFirst()
+                .map(ModelSlot::name)
+                .or(() -> postponed.keySet().stream().findFirst());
+    }
+
+    /** At every tick of a member. */
+    public void tick() {
+        missing.setIfLasting(updating()
+                .filter(name -> !postponed.containsKey(name))
+                .map(name -> "model '" + name + "' refuses requests until its bundle is started again")
+                .orElse(""));
+    }
+
+    private void reportPostponed() {
+        notStarted.set(postponed.keySet().stream()
+                .findFirst()
+                .map(
+                        name -> "model '" + name
+                                + "' has not started, so this member can't admit nodes or take backups: install a working version, and don't restart the node")
+                .orElse(""));
+    }
+
+    /** An added model may fail at all members at once. Unless the state is on disk, they have to continue without the model. */
+    public boolean postpone(String model, Throwable failure) {
+        if (context.phase() != Phase.MEMBER || state.isDurable()) {
+            return false;
+        }
+        logIgnored(context.name(), model, failure);
+        models.slots().stream().filter(slot -> slot.name().equals(model)).forEach(this::postpone);
+        return true;
+    }
+
+    /** The group may add a model after this member has given up waiting for its withdrawal. */
+    public void postponeRemoved() {
+        for (ModelSlot slot : models.slots()) {
+            if (context.phase() == Phase.MEMBER
+                    && state.levels().has(slot.name())
+                    && state.machines().at(slot.target()) == null) {
+                postpone(slot);
+            }
+        }
+    }
+
+    private void postpone(ModelSlot slot) {
+        String why = "too many entries arrived for model '" + slot.name() + "', which has not started";
+        postponed.put(
+                slot.name(),
+                new ModelStandIn(Optional.empty(), () -> context.execute(() -> context.eject(context.self(), why))));
+        discard(slot);
+        context.execute(this::reportPostponed);
+    }
+
+    private void startPostponed(ModelSlot slot, StateMachine machine, ModelStandIn standIn) {
+        state.levels().refusal(state.machines().versions()).ifPresent(why -> {
+            throw new IllegalStateException(why);
+        });
+        standIn.replay(machine, slot.version());
+        postponed.remove(slot.name());
+        models.followLevels();
+        reportPostponed();
+    }
+
+    /** Gives a machine to exactly those of the models outside the group that are installed. A faulty one must not end the member. */
+    void followInstalled() {
+        for (ModelSlot slot : models.slots()) {
+            ModelStandIn standIn = postponed.get(slot.name());
+            boolean hasMachine = standIn == null && state.machines().versions().containsKey(slot.name());
+            if ((standIn == null ? slot.isEnabled() : standIn.isFull())
+                    || hasMachine == slot.model().isPresent()) {
+                continue;
+            }
+            if (hasMachine) {
+                context.finish(End.RENEWED, "model '" + slot.name() + "' went away");
+                return;
+            }
+            try {
+                ModelContext made = models.newContext(slot.number(), slot.target());
+                StateMachine machine = slot.model().orElseThrow().machine(made);
+                state.machines().put(slot.with(machine));
+                if (standIn != null) {
+                    startPostponed(slot, machine, standIn);
+                }
+            } catch (RuntimeException | LinkageError e) {
+                logIgnored(context.name(), slot.name(), e);
+                discard(slot);
+            }
+        }
+        if (context.phase() == Phase.MEMBER) {
+            upgrade.tick();
+        }
+    }
+
+    static void logIgnored(String group, String model, Throwable failure) {
+        LOG.error(
+                "CONSORT-H609 group={} model={} has failed, and is not used: correct its bundle",
+                group,
+                model,
+                failure);
+    }
+
+    /** Removes a model that has not started. */
+    private void discard(ModelSlot slot) {
+        StateMachineLookup.Model old = state.machines().at(slot.target());
+        ModelStandIn standIn = postponed.get(slot.name());
+        if (standIn == null) {
+            state.machines().remove(slot.name());
+        } else {
+            ModelVersion level = ModelVersion.absent(
+                    Objects.requireNonNull(state.levels().all().get(slot.name())));
+            state.machines().put(new StateMachineLookup.Model(slot.name(), slot.target(), standIn, level));
+            slot.setEnabled(false);
+            models.context(slot.number()).refuse(Optional.of(refusal(slot.name())));
+        }
+        models.timers().clear(slot.number());
+        models.context(slot.number()).close();
+        try {
+            slot.leave(new Outcome.NotExecuted<>(
+                    Outcome.Reason.REFUSED, "model '" + slot.name() + "' is not installed at this node"));
+            if (old != null) {
+                old.machine().stop();
+            }
+        } catch (RuntimeException | LinkageError e) {
+            logIgnored(context.name(), slot.name(), e);
+        }
+    }
+
+    /**
+     * The current version of a model is about to be removed.
+     *
+     * @param gone completes with true when nothing here uses it any more
+     */
+    void removing(ModelSlot slot, CompletableFuture<Boolean> gone) {
+        Update update = new Update(slot, gone);
+        updates.put(slot.number(), update);
+        if (context.phase() != Phase.MEMBER) {
+            models.followLevels();
+            context.finish(End.RENEWED, "model '" + slot.name() + "' is being replaced at " + context.self());
+            return;
+        }
+        context(update).refuse(Optional.of(update.refusal()));
+        // Draining waits for this announcement too. A raise that precedes it still finds the machine.
+        upgrade.withdraw(slot.name());
+        drain(update);
+        context.environment().after(DRAIN_NANOS, () -> context.execute(() -> drainTimedOut(update)));
+    }
+
+    private void drain(Update update) {
+        if (context(update).isEntered()) {
+            context.environment().after(POLL_NANOS, () -> context.execute(() -> drain(update)));
+            return;
+        }
+        var unused = submissions
+                .settled(Delivery.ATOMIC)
+                .thenRun(() -> context.execute(() -> {
+                    update.settled = true;
+                    saveWhenIdle(update);
+                }));
+    }
+
+    private void drainTimedOut(Update update) {
+        update.isOverdue = true;
+        if (update.settled || !update.slot.isEnabled()) {
+            saveWhenIdle(update);
+        } else if (!update.gone.isDone()) {
+            rejoin(update);
+        }
+    }
+
+    /** This member's submissions are not answered in time. Only the old machine could answer them, so the member ends and retains its state. */
+    private void rejoin(Update update) {
+        LOG.warn(
+                "CONSORT-H602 group={} model={} can't be replaced in place now: the group is not ordering this"
+                        + " node's submissions",
+                context.name(),
+                update.slot.name());
+        context.finish(End.RENEWED, "model '" + update.slot.name() + "' is being replaced at " + context.self());
+    }
+
+    private ModelContext context(Update update) {
+        return models.context(update.slot.number());
+    }
+
+    private void saveWhenIdle(Update update) {
+        if (update.old != null || update.gone.isDone() || updates.get(update.slot.number()) != update) {
+            return;
+        }
+        if (!update.slot.isEnabled()) {
+            discard(update.slot);
+            forget(update);
+            update.gone.complete(true);
+            return;
+        }
+        StateMachine machine = machine(update);
+        if (machine.isAwaited() && !update.isOverdue) {
+            context.environment().after(POLL_NANOS, () -> context.execute(() -> saveWhenIdle(update)));
+        } else {
+            save(update, machine);
+        }
+    }
+
+    private StateMachine machine(Update update) {
+        return Objects.requireNonNull(state.machines().at(update.slot.target())).machine();
+    }
+
+    private void save(Update update, StateMachine machine) {
+        Snapshot snapshot = machine.snapshot();
+        ModelStandIn standIn = new ModelStandIn(
+                Optional.of(update::copyStateTo),
+                () -> context.execute(() -> eject(update, "too many entries arrived for it in the meantime")));
+        update.old = machine;
+        standIn.levelChanged(state.levels().level(update.slot.name()));
+        standIn.viewChanged(state.view());
+        update.index = state.lastIndex();
+        update.standIn = standIn;
+        state.machines()
+                .put(new StateMachineLookup.Model(
+                        update.slot.name(),
+                        update.slot.target(),
+                        standIn,
+                        ModelVersion.absent(update.slot.wireVersion())));
+        models.timers().clear(update.slot.number());
+        context.executors().transfer().execute(() -> {
+            Optional<String> failure = write(snapshot, update);
+            context.execute(() -> saved(update, failure));
+        });
+    }
+
+    private static Optional<String> write(Snapshot snapshot, Update update) {
+        try (snapshot) {
+            snapshot.writeTo(update.state.output());
+            update.isSaved = true;
+            return Optional.empty();
+        } catch (IOException | RuntimeException | Error e) {
+            LOG.error("CONSORT-H603 model={} its state can't be saved", update.slot.name(), e);
+            return Optional.of("its state can't be saved: " + e);
+        }
+    }
+
+    private void saved(Update update, Optional<String> failure) {
+        stop(update);
+        context(update).close();
+        update.slot.leave(update.refusal());
+        LOG.info(
+                "group={} model={} index={} bytes={} saved, its bundle can be stopped",
+                context.name(),
+                update.slot.name(),
+                update.index,
+                update.state.length());
+        update.gone.complete(true);
+        failure.ifPresent(why -> eject(update, why));
+    }
+
+    private void stop(Update update) {
+        StateMachine old = update.old;
+        if (old != null) {
+            update.old = null;
+            old.stop();
+        }
+    }
+
+    /**
+     * Another version of a model was added.
+     *
+     * @param back completes with true when it serves, or has failed and is no longer used
+     */
+    void added(ModelSlot slot, CompletableFuture<Boolean> back) {
+        Update update = updates.get(slot.number());
+        if (update == null || update.standIn == null) {
+            back.complete(true);
+            return;
+        }
+        update.back = Optional.of(back);
+        ModelContext next = models.newContext(slot.number(), slot.target());
+        next.refuse(Optional.of(update.refusal()));
+        StateMachine machine = slot.model().orElseThrow().machine(next);
+        context.executors().transfer().execute(() -> {
+            Optional<String> failure = restore(machine, update);
+            context.execute(() -> {
+                if (failure.isPresent()) {
+                    // The saved state waits for a working version: it may be the group's last.
+                    machine.stop();
+                    next.close();
+                    slot.leave(update.refusal());
+                    back.complete(true);
+                    eject(update, failure.get());
+                } else {
+                    resume(update, machine);
+                }
+            });
+        });
+    }
+
+    private static Optional<String> restore(StateMachine machine, Update update) {
+        try (InputStream in = new BufferedInputStream(update.state.open(), BUFFER_BYTES)) {
+            machine.restore(in);
+            return Optional.empty();
+        } catch (IOException | RuntimeException | Error e) {
+            LOG.error(
+                    "CONSORT-H603 model={} its new version can't restore what the old one saved: install a working version",
+                    update.slot.name(),
+                    e);
+            return Optional.of("its new version can't restore what the old one saved: " + e);
+        }
+    }
+
+    private void resume(Update update, StateMachine machine) {
+        ModelStandIn standIn = Objects.requireNonNull(update.standIn);
+        if (standIn.isFull()) {
+            return;
+        }
+        state.machines().put(update.slot.with(machine));
+        // The level may have risen since the bundle was accepted.
+        Optional<String> tooOld = state.levels().refusal(state.machines().versions());
+        if (tooOld.isPresent()) {
+            LOG.error("CONSORT-H605 group={} {}", context.name(), tooOld.get());
+            context.finish(End.FAILED, tooOld.get());
+            return;
+        }
+        context(update).refuse(Optional.empty());
+        standIn.replay(machine, update.slot.version());
+        forget(update);
+        update.slot.serve();
+        LOG.info(
+                "group={} model={} index={} replaced, its state is from index {}",
+                context.name(),
+                update.slot.name(),
+                state.lastIndex(),
+                update.index);
+        update.back.ifPresent(back -> back.complete(true));
+    }
+
+    private void eject(Update update, String why) {
+        context.eject(context.self(), "model '" + update.slot.name() + "' was being replaced, and " + why);
+    }
+
+    private void forget(Update update) {
+        updates.remove(update.slot.number());
+        tick();
+        upgrade.endWithdrawal(update.slot.name());
+        context.executors().transfer().execute(update.state::discard);
+    }
+
+    /** The member has ended, and its machines have stopped: nothing here uses any version of a model. */
+    public void close() {
+        for (Update update : List.copyOf(updates.values())) {
+            stop(update);
+            if (!update.gone.isDone()) {
+                update.slot.leave(update.refusal());
+            }
+            forget(update);
+            update.gone.complete(true);
+            update.slot.serve();
+            update.back.ifPresent(back -> back.complete(true));
+        }
+    }
+}

@@ -1,0 +1,193 @@
+package org.consort.host.change.update;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Group;
+import org.consort.MemberId;
+import org.consort.host.base.network.UpdatableChannel;
+import org.consort.host.base.wire.FrameKind;
+import org.consort.host.kernel.context.End;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.context.MemberContext.Phase;
+import org.consort.host.kernel.membership.Membership;
+import org.consort.host.kernel.peers.FailureDetector;
+import org.consort.host.kernel.peers.FrameSender;
+import org.consort.host.kernel.peers.Peer;
+import org.consort.host.kernel.peers.Peers;
+import org.consort.host.kernel.state.GroupState;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Updates the transport while the member runs. The port is closed only when every node that could take that for a crash
+ * has acknowledged that it won't. If one does not, this member ends instead, and then the closed port correctly
+ * indicates that it is gone. Group's thread.
+ */
+public final class TransportBundleUpdate {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TransportBundleUpdate.class);
+    private static final long TIMEOUT_NANOS = 5_000_000_000L;
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final Membership membership;
+    private final Peers peers;
+    private final FrameSender sender;
+    private final FailureDetector detector;
+    private final Set<MemberId> acknowledgedBy = new HashSet<>();
+    private Optional<CompletableFuture<Boolean>> removal = Optional.empty();
+    private List<UpdatableChannel> channels = List.of();
+    private boolean wasAway;
+    private long token;
+
+    public TransportBundleUpdate(
+            MemberContext context,
+            GroupState state,
+            Membership membership,
+            Peers peers,
+            FrameSender sender,
+            FailureDetector detector) {
+        this.context = context;
+        this.state = state;
+        this.membership = membership;
+        this.peers = peers;
+        this.sender = sender;
+        this.detector = detector;
+    }
+
+    /**
+     * The transport is about to be removed.
+     *
+     * @param over the channels that the group runs on, or this member runs on
+     * @param gone completes with true when nothing of this member uses it any more
+     */
+    void removing(List<UpdatableChannel> over, CompletableFuture<Boolean> gone) {
+        if (context.phase() != Phase.MEMBER) {
+            context.finish(End.RENEWED, "its transport is being replaced");
+            return;
+        }
+        removal = Optional.of(gone);
+        channels = over;
+        acknowledgedBy.clear();
+        token++;
+        long timeout = Math.min(TIMEOUT_NANOS, context.settings().replaceNanos() / 2);
+        long its = token;
+        context.environment().after(timeout, () -> context.execute(() -> giveUp(its)));
+        tick();
+    }
+
+    /**
+     * Called at every tick. Repeats the announcement to nodes that have not acknowledged it, since it may be lost. Checks again who is
+     * missing, since some of them may have died.
+     */
+    public void tick() {
+        if (removal.isPresent()) {
+            announce(context.now());
+            // Not from within a duty cycle, which would continue with parts that are paused then.
+            context.execute(this::freezeIfAcknowledged);
+        }
+    }
+
+    private void announce(long now) {
+        for (Peer peer : peers.all()) {
+            if (mustAcknowledge(peer) && peer.isOutboundUp()) {
+                ByteWriter body = new ByteWriter()
+                        .putLong(token)
+                        .putLong(context.settings().replaceNanos());
+                sender.send(peer.id, FrameKind.AWAY, body, now);
+            }
+        }
+    }
+
+    /** A node no longer takes a closed port here for a crash, until it is told that this member is back. */
+    public void acknowledged(MemberId by, long its) {
+        if (removal.isPresent() && its == token) {
+            acknowledgedBy.add(by);
+            freezeIfAcknowledged();
+        }
+    }
+
+    /**
+     * Whether a node knows this member, may be alive, and has not acknowledged yet. It is in the view, was in an earlier one, or is linked
+     * for another reason.
+     */
+    private boolean mustAcknowledge(Peer peer) {
+        boolean linked = peer.isOutboundUp() || peer.isInboundUp();
+        return !peer.isGone() && !acknowledgedBy.contains(peer.id) && (peer.isMember() || peer.hasDeparted() || linked);
+    }
+
+    private void freezeIfAcknowledged() {
+        boolean alone = state.view().size() == 1;
+        if (removal.isPresent() && (alone || peers.all().stream().noneMatch(this::mustAcknowledge))) {
+            freeze(removal.get());
+        }
+    }
+
+    private void freeze(CompletableFuture<Boolean> gone) {
+        removal = Optional.empty();
+        wasAway = true;
+        LOG.info("group={} member={} is paused while its transport is replaced", context.name(), context.self());
+        context.status().state(Group.State.BLOCKED, "the transport is being replaced at this node");
+        CompletableFuture<?>[] elsewhere = channels.stream()
+                .filter(channel -> !context.executor().isOn(channel))
+                .map(UpdatableChannel::freezeSoon)
+                .toArray(CompletableFuture[]::new);
+        // Last: from then on, nothing of this member runs.
+        channels.stream().filter(context.executor()::isOn).forEach(UpdatableChannel::freeze);
+        var unused = CompletableFuture.allOf(elsewhere).thenRun(() -> gone.complete(true));
+    }
+
+    /** The timeout of one update has passed. The current update may be a later one. */
+    private void giveUp(long its) {
+        if (removal.isPresent() && its == token) {
+            String silent = peers.all().stream()
+                    .filter(this::mustAcknowledge)
+                    .map(peer -> peer.id.toString())
+                    .toList()
+                    .toString();
+            membership.endUnlessAlone("its transport is being replaced, and " + silent
+                    + " did not acknowledge that its port will close temporarily");
+        }
+    }
+
+    /** Announces to the members that this one will be silent on purpose, for at most {@code maxNanos}. */
+    public void announcePause(long maxNanos) {
+        // During an update of the transport, the others already expect this member to be away for longer.
+        if (removal.isEmpty()) {
+            sender.toMembers(FrameKind.PAUSE, new ByteWriter().putLong(maxNanos), context.now());
+        }
+    }
+
+    /** Another node announces that it closes its port for an update, or that it is back. */
+    public void announced(Peer from, ByteReader in, long nowNanos) {
+        long its = in.getLong();
+        long most = in.getLong();
+        in.atEnd();
+        from.announcedAway(most > 0);
+        detector.pauseAnnounced(from, most, nowNanos);
+        sender.send(from.id, FrameKind.AWAY_HEARD, new ByteWriter().putLong(its), nowNanos);
+    }
+
+    /** The next transport is available, and the group's thread runs again. */
+    void resumed() {
+        context.statusChanged();
+    }
+
+    /** A link is up. A node that was told that this member is away is told that it is back. */
+    public void linked(MemberId peer) {
+        if (wasAway && removal.isEmpty()) {
+            sender.send(peer, FrameKind.AWAY, new ByteWriter().putLong(token).putLong(0), context.now());
+        }
+    }
+
+    /** The member has ended. */
+    public void close() {
+        removal.ifPresent(gone -> gone.complete(true));
+        removal = Optional.empty();
+    }
+}

@@ -1,9 +1,0 @@
-/**
- * What all parts of a member share: the settings, the status that users see, and the notes that outlive an incarnation.
- *
- * <p>Read {@link org.consort.host.context.MemberContext} first.
- */
-@NullMarked
-package org.consort.host.context;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,139 @@
+package org.consort.host.durable.backup;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.consort.host.base.runtime.Disk;
+import org.consort.host.base.wire.StreamFraming;
+import org.consort.host.base.wire.TailCodec;
+import org.consort.host.durable.storage.SnapshotFile;
+import org.consort.host.kernel.log.GroupSnapshot;
+import org.consort.internal.Digests;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
+import org.consort.spi.protocol.UndeliveredTail;
+
+/**
+ * The format of a backup: a line of text; then, as parts of {@link StreamFraming}, the group's name, the snapshot, each later block or view, and an
+ * empty part; zeros up to a multiple of 512 bytes; the SHA-256 of all that. {@code etcdctl} requires such an end.
+ */
+public final class BackupFile {
+    private static final byte[] MAGIC = "Consort backup 1\n".getBytes(StandardCharsets.US_ASCII);
+    private static final int SECTOR_BYTES = 512;
+    private static final int DIGEST_BYTES = 32;
+    private static final int BUFFER_BYTES = 1 << 16;
+    private static final int PART_LIMIT_BYTES = 1 << 24;
+
+    private BackupFile() {}
+
+    /** Writes a backup of this state, and flushes the stream. */
+    public static void write(SavedState state, OutputStream to) throws IOException {
+        write(state.group(), out -> state.snapshot().read(in -> in.transferTo(out)), state.tail(), to);
+    }
+
+    static void write(String group, SnapshotFile.Content snapshot, List<UndeliveredTail.Entry> tail, OutputStream to)
+            throws IOException {
+        MessageDigest digest = Digests.sha256();
+        AtomicLong length = new AtomicLong();
+        OutputStream out = new BufferedOutputStream(
+                new DigestOutputStream(to, digest) {
+                    @Override
+                    public void write(byte[] bytes, int offset, int count) throws IOException {
+                        super.write(bytes, offset, count);
+                        length.addAndGet(count);
+                    }
+                },
+                BUFFER_BYTES);
+        out.write(MAGIC);
+        writePart(out, part -> part.write(group.getBytes(StandardCharsets.UTF_8)));
+        writePart(out, snapshot);
+        for (UndeliveredTail.Entry entry : tail) {
+            writePart(
+                    out,
+                    part -> part.write(TailCodec.write(new ByteWriter(), entry).toBytes()));
+        }
+        writePart(out, part -> {});
+        out.flush();
+        out.write(new byte[Math.floorMod(-length.get(), SECTOR_BYTES)]);
+        out.flush();
+        to.write(digest.digest());
+        to.flush();
+    }
+
+    private static void writePart(OutputStream out, SnapshotFile.Content content) throws IOException {
+        OutputStream part = StreamFraming.to(out);
+        content.writeTo(part);
+        part.close();
+    }
+
+    /**
+     * Verifies a backup, and reads all but the models' states.
+     *
+     * @throws IOException if it is damaged, or not a backup
+     */
+    public static SavedState read(Disk disk, String file) throws IOException {
+        verify(disk, file);
+        SavedState.Source snapshot = use -> {
+            try (InputStream in = new BufferedInputStream(disk.open(file), BUFFER_BYTES)) {
+                readGroup(in);
+                use.read(StreamFraming.from(in));
+            }
+        };
+        try (InputStream in = new BufferedInputStream(disk.open(file), BUFFER_BYTES)) {
+            String group = readGroup(in);
+            InputStream state = StreamFraming.from(in);
+            GroupSnapshot.Head head = GroupSnapshot.readHead(state);
+            StreamFraming.skip(state);
+            List<UndeliveredTail.Entry> tail = new ArrayList<>();
+            for (byte[] part = readPart(in); part.length > 0; part = readPart(in)) {
+                tail.add(TailCodec.read(ByteReader.of(part)));
+            }
+            return new SavedState(group, snapshot, head, tail, Long.MAX_VALUE);
+        } catch (MalformedException e) {
+            throw new IOException(
+                    file + " can't be decoded: " + e.getMessage() + "; was it written by another version?", e);
+        }
+    }
+
+    private static String readGroup(InputStream in) throws IOException {
+        in.skipNBytes(MAGIC.length);
+        return new String(readPart(in), StandardCharsets.UTF_8);
+    }
+
+    private static byte[] readPart(InputStream in) throws IOException {
+        return StreamFraming.from(in).readNBytes(PART_LIMIT_BYTES);
+    }
+
+    private static void verify(Disk disk, String file) throws IOException {
+        try (InputStream in = disk.open(file)) {
+            byte[] piece = in.readNBytes(BUFFER_BYTES);
+            if (!Arrays.equals(MAGIC, Arrays.copyOf(piece, MAGIC.length))) {
+                throw new IOException(
+                        file
+                                + " is not a Consort backup, or its beginning is damaged. To copy the keys of an etcd server, use 'etcdctl make-mirror'");
+            }
+            MessageDigest digest = Digests.sha256();
+            while (piece.length == BUFFER_BYTES) {
+                digest.update(piece);
+                piece = in.readNBytes(BUFFER_BYTES);
+            }
+            // The digest begins a sector, so it never spans two pieces.
+            int end = Math.max(0, piece.length - DIGEST_BYTES);
+            digest.update(piece, 0, end);
+            if (!Arrays.equals(digest.digest(), Arrays.copyOfRange(piece, end, piece.length))) {
+                throw new IOException(
+                        file + " is damaged or incomplete: its checksum does not match. Use another backup");
+            }
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package org.consort.host.durable.backup;
+
+import java.util.List;
+import java.util.Optional;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.host.durable.storage.LogFiles;
+import org.consort.host.kernel.context.End;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.log.GroupSnapshot;
+import org.consort.host.kernel.membership.Membership;
+import org.consort.host.kernel.models.MemberModels;
+import org.consort.host.kernel.state.GroupState;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Founds a group from the backup in this node's log directory. The group is new in all but its state: it has its own line, and the configured stack
+ * and policy. {@link org.consort.host.durable.storage.LogStorage} deletes the file afterwards. Group's thread.
+ */
+public final class BackupRestore {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupRestore.class);
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final Membership membership;
+    private final MemberModels models;
+
+    public BackupRestore(MemberContext context, GroupState state, Membership membership, MemberModels models) {
+        this.context = context;
+        this.state = state;
+        this.membership = membership;
+        this.models = models;
+    }
+
+    /** Ends this member, because joining a running group would ignore the backup. */
+    public void refuseToJoin(MemberId sponsor) {
+        fail("the group is already running at " + sponsor.name()
+                + ". To use the backup, stop all nodes, move their logs away, and restore it only on the first seed."
+                + " To join the running group, delete the file");
+    }
+
+    /** Restores the models, and then founds the group. */
+    public void found() {
+
+        context.explain("this node is restoring the state of its models from a backup");
+
+        models.restore(
+                machines -> {
+                    SavedState saved = BackupFile.read(context.disk(), LogFiles.BACKUP);
+                    saved.snapshot().read(in -> GroupSnapshot.restore(in, machines));
+                    return saved;
+                },
+                this::restored,
+                e -> fail(e.toString()));
+    }
+
+    private void restored(SavedState saved) {
+
+        GroupSnapshot.Head old = saved.head();
+        Optional<String> refusal = state.adopt(new GroupSnapshot.Head(
+                old.epoch(),
+                old.lastIndex(),
+                state.namedStack(),
+                old.view(),
+                old.vote(),
+                old.duplicates(),
+                old.partials()));
+        if (refusal.isPresent()) {
+            fail(refusal.get());
+            return;
+        }
+        saved.replay((block, index) -> state.replay(block, index, old.epoch()), state::replay);
+        state.vote().forget();
+        long line = context.environment().timeBasedId();
+        // Revisions and fencing tokens continue from the time of the line.
+        if (View.startMillis(line) <= state.lineage().restartMillis()) {
+            fail("revisions would repeat, because this machine's clock is too far behind. Correct it");
+            return;
+        }
+        List<String> absent = state.machines().versions().keySet().stream()
+                .filter(name -> !state.levels().has(name))
+                .toList();
+        LOG.warn(
+                "CONSORT-H420 group={} is founded from a backup that ends at index {}, with stack \"{}\"{}",
+                context.name(),
+                saved.lastIndex(),
+                state.namedStack(),
+                absent.isEmpty() ? "" : ". These models are not in the backup, and start empty: " + absent);
+        membership.found(line, saved.lastIndex() + 1, state.view().nextOrdinal());
+        // A group without entries would yield to any other, and not count as the last copy of anything.
+        state.lineage().applied();
+    }
+
+    private void fail(String why) {
+        String text = "the file '" + LogFiles.BACKUP + "' in " + context.disk().where() + " can't be restored: " + why;
+        LOG.error("CONSORT-H421 group={} {}", context.name(), text);
+        context.finish(End.FAILED, text);
+    }
+}

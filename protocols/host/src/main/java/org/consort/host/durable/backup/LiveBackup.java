@@ -1,0 +1,104 @@
+package org.consort.host.durable.backup;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.consort.Outcome;
+import org.consort.Receipt;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.log.GroupSnapshot;
+import org.consort.host.kernel.ordering.LinearizableReads;
+import org.consort.host.kernel.state.GroupState;
+import org.consort.spi.ValueFuture;
+
+/** Takes backups of a running group, one at a time. Any thread. */
+public final class LiveBackup {
+    private final AtomicBoolean isWriting = new AtomicBoolean();
+
+    /** Chooses what a backup contains. */
+    public interface Content {
+        /** Empty if the state has no such parts. Group's thread. */
+        Optional<GroupSnapshot> capture(GroupState state);
+    }
+
+    /** Takes a backup once the member has reached a read point. See {@link org.consort.Group#backup}. */
+    public CompletableFuture<Receipt> take(
+            MemberContext context, GroupState state, LinearizableReads reads, OutputStream out, Content content) {
+        CompletableFuture<Outcome<Receipt>> result =
+                context.executors().callbacks().future();
+        Consumer<Outcome<Receipt>> then =
+                outcome -> context.executors().callbacks().complete(() -> result.complete(outcome));
+        reads.ask(point -> {
+            if (point instanceof Outcome.Done) {
+                capture(context, state, out, content, then);
+            } else {
+                then.accept(point);
+            }
+        });
+        return ValueFuture.of(result);
+    }
+
+    /** Group's thread. */
+    private void capture(
+            MemberContext context,
+            GroupState state,
+            OutputStream out,
+            Content content,
+            Consumer<Outcome<Receipt>> then) {
+        Optional<String> obstacle = isWriting.get()
+                ? Optional.of("another backup is in progress")
+                : state.missingModel().or(() -> incompleteModel(state));
+        if (obstacle.isPresent()) {
+            then.accept(new Outcome.NotExecuted<>(
+                    Outcome.Reason.BUSY, obstacle.get() + ": try again, or at another member"));
+            return;
+        }
+        Receipt at = new Receipt(state.epoch(), state.lastIndex());
+        GroupSnapshot snapshot;
+        try {
+            snapshot = content.capture(state).orElse(null);
+        } catch (RuntimeException | Error e) {
+            then.accept(failure(e));
+            throw e;
+        }
+        if (snapshot == null) {
+            then.accept(new Outcome.NotExecuted<>(
+                    Outcome.Reason.REFUSED, "the model does not exist, or has no parts: take a full backup"));
+            return;
+        }
+        isWriting.set(true);
+        WatchedStream watched = new WatchedStream(out);
+        watched.watch(context, () -> {
+            snapshot.discard();
+            then.accept(failure(WatchedStream.stalled()));
+        });
+        // Not on the transfer executor: a slow reader must not hold up compaction or joins.
+        context.executors().workers().execute(() -> {
+            Outcome<Receipt> outcome = new Outcome.Done<>(at, at);
+            try {
+                BackupFile.write(context.name(), snapshot::writeTo, List.of(), watched);
+            } catch (IOException | RuntimeException | Error e) {
+                snapshot.discard();
+                outcome = failure(e);
+            }
+            watched.end();
+            isWriting.set(false);
+            then.accept(outcome);
+        });
+    }
+
+    private static Optional<String> incompleteModel(GroupState state) {
+        return state.machines().enabled(state.levels()).stream()
+                .filter(model -> !model.machine().isComplete())
+                .findFirst()
+                .map(model -> "this member lacks a part of the state of model '" + model.name() + "'");
+    }
+
+    private static Outcome<Receipt> failure(Throwable e) {
+        return new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, "the backup can't be written: " + e);
+    }
+}

@@ -1,0 +1,143 @@
+package org.consort.host.durable.backup;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import org.consort.Delivery;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.host.base.runtime.Disk;
+import org.consort.host.durable.storage.EpochLogFiles;
+import org.consort.host.durable.storage.LogFiles;
+import org.consort.host.durable.storage.LogOwner;
+import org.consort.host.durable.storage.SnapshotFile;
+import org.consort.host.kernel.log.GroupSnapshot;
+import org.consort.spi.Frame;
+import org.consort.spi.MalformedException;
+import org.consort.spi.Settings;
+import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.EpochStart;
+import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.protocol.ProtocolFactory;
+import org.consort.spi.protocol.Tally;
+import org.consort.spi.protocol.UndeliveredTail;
+import org.consort.spi.protocol.VoterSet;
+import org.consort.spi.transport.Channel;
+
+/** Reads the log of a stopped node. Only the protocol can decode its records, so this resumes an instance that has no links and no disk. */
+public final class OfflineLog {
+    private OfflineLog() {}
+
+    /**
+     * Verifies a log, and returns all that it holds. The protocol must be on the class path.
+     *
+     * @throws IOException if the log is damaged, or there is none
+     */
+    public static SavedState read(Disk disk) throws IOException {
+        Optional<EpochLogFiles> log = LogFiles.read(disk);
+        if (log.isEmpty()) {
+            throw new IOException(
+                    "there is no log in " + disk.where() + ": specify the directory data/log-GROUP of a durable group");
+        }
+        LogOwner owner = LogOwner.read(disk);
+        EpochLogFiles files = log.get();
+        GroupSnapshot.Head head = SnapshotFile.read(disk, files.snapshotFile(), GroupSnapshot::readHead);
+        // Nobody answers, so it does not matter for which voter the instance acts.
+        MemberId self = new MemberId("offline", 0);
+        Deliveries deliveries = new Deliveries(head.lastIndex());
+        Protocol machine = factory(head.stack().protocol())
+                .create(new Settings("the log", head.stack().settings()), self, deliveries);
+        try {
+            files.replay(machine::recovered);
+            machine.resume(
+                    new EpochStart(head.epoch(), head.view(), head.lastIndex() + 1, List.of(), false, VoterSet.NONE),
+                    new Member(0, self, Map.of(), Map.of()),
+                    0);
+        } catch (MalformedException e) {
+            throw new IOException(
+                    "the records in " + disk.where() + " can't be decoded: " + e.getMessage()
+                            + "; were they written by another version?",
+                    e);
+        }
+        List<UndeliveredTail.Entry> tail = new ArrayList<>(deliveries.entries);
+        tail.addAll(machine.salvage().entries());
+        tail.removeIf(entry -> entry instanceof UndeliveredTail.Ordered ordered
+                && ordered.block().level() != Delivery.ATOMIC);
+        // The machine stays open, because the tail borrows its slabs. They are on the heap.
+        return new SavedState(
+                owner.group(),
+                use -> SnapshotFile.read(disk, files.snapshotFile(), use),
+                head,
+                tail,
+                deliveries.lastIndex);
+    }
+
+    private static ProtocolFactory factory(String type) throws IOException {
+        return ServiceLoader.load(ProtocolFactory.class).stream()
+                .map(ServiceLoader.Provider::get)
+                .filter(factory -> factory.type().equals(type))
+                .findFirst()
+                .orElseThrow(() ->
+                        new IOException("the log was written by protocol '" + type + "', which is not installed"));
+    }
+
+    /** Collects what the protocol knows to be committed. */
+    private static final class Deliveries implements ProtocolContext {
+        final List<UndeliveredTail.Entry> entries = new ArrayList<>();
+        long lastIndex;
+
+        Deliveries(long lastIndex) {
+            this.lastIndex = lastIndex;
+        }
+
+        @Override
+        public void deliver(Block block, long firstIndex) {
+            if (block.level() == Delivery.ATOMIC) {
+                block.slab().retain();
+                entries.add(new UndeliveredTail.Ordered(block));
+                lastIndex += block.entries();
+            }
+        }
+
+        @Override
+        public void install(View view) {
+            entries.add(new UndeliveredTail.Entered(view));
+            lastIndex++;
+        }
+
+        @Override
+        public Channel.Offer send(MemberId to, Frame frame) {
+            return Channel.Offer.UNREACHABLE;
+        }
+
+        @Override
+        public Frame frame() {
+            return new Frame();
+        }
+
+        @Override
+        public long sync() {
+            return 1;
+        }
+
+        @Override
+        public void store(Frame record) {}
+
+        @Override
+        public void excluded(String why) {}
+
+        @Override
+        public void stalled(String why) {}
+
+        @Override
+        public void collected(Tally tally) {}
+
+        @Override
+        public void complain(MemberId peer, String why) {}
+    }
+}

@@ -1,0 +1,104 @@
+package org.consort.host.durable.backup;
+
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Group;
+import org.consort.MemberId;
+import org.consort.host.base.metrics.GroupCounters;
+import org.consort.host.base.runtime.Callbacks;
+import org.consort.host.base.runtime.Environment;
+import org.consort.host.base.runtime.Listeners;
+import org.consort.host.base.wire.Entries;
+import org.consort.host.kernel.log.GroupSnapshot;
+import org.consort.host.kernel.log.LogApplier;
+import org.consort.host.kernel.log.ModelVersion;
+import org.consort.host.kernel.log.StateMachineLookup;
+import org.consort.host.kernel.log.VersionLevels;
+import org.consort.host.kernel.submission.SubmissionQueue;
+import org.consort.spi.ByteReader;
+import org.consort.spi.Settings;
+import org.consort.spi.model.MemoryBudget;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.ModelFactory;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
+
+/** Runs one model over a saved state, without a node and without the other models. */
+public final class OfflineModel {
+    private OfflineModel() {}
+
+    /** Returns the API of the model of this type on the class path. Only local reads work, and nothing expires. */
+    public static <T> T load(SavedState saved, Class<T> type) throws IOException {
+        ModelFactory factory = ServiceLoader.load(ModelFactory.class).stream()
+                .map(ServiceLoader.Provider::get)
+                .filter(each -> each.type() == type)
+                .findFirst()
+                .orElseThrow(() -> new IOException("no installed model provides " + type.getName()));
+        GroupSnapshot.Head head = saved.head();
+        // A model shows its state only to a member.
+        Group group = stub(
+                Group.class,
+                Map.of("name", saved.group(), "self", head.view().oldest().id(), "state", Group.State.ACTIVE));
+        Model model = factory.create(new Settings(factory.name(), Map.of()), group);
+        StateMachine machine =
+                model.machine(stub(StateMachineContext.class, Map.of("group", group, "memory", MemoryBudget.NOMINAL)));
+        StateMachineLookup machines = new StateMachineLookup(List.of(new StateMachineLookup.Model(
+                factory.name(), Entries.hash(factory.name()), machine, ModelVersion.of(factory))));
+        check(VersionLevels.of(head).only(factory.name()), machines);
+        saved.snapshot()
+                .read(in -> GroupSnapshot.read(in, (name, part) -> {
+                    if (name.equals(factory.name())) {
+                        machine.restore(part);
+                    }
+                }));
+        // No entry is this member's, and nobody listens, so the queue and the callbacks stay unused.
+        Callbacks callbacks = new Callbacks(saved.group(), stub(Environment.TaskExecutor.class, Map.of()), () -> 1);
+        LogApplier applier = new LogApplier(
+                new MemberId("offline", 1),
+                new SubmissionQueue(1, 1, "offline", () -> {}, callbacks.waitCheck()),
+                callbacks,
+                new Listeners(),
+                new GroupCounters(),
+                stub(LogApplier.HostEntries.class, Map.of()));
+        applier.replaceModels(() -> machines);
+        applier.adoptDuplicates(ByteReader.of(head.duplicates()));
+        applier.reassembler().restore(head.partials());
+        applier.begin(head.view(), head.lastIndex());
+        saved.replay((block, index) -> applier.deliver(block, index, head.epoch()), applier::install);
+        check(applier.levels().only(factory.name()), machines);
+        return type.cast(model.api());
+    }
+
+    private static void check(VersionLevels levels, StateMachineLookup machines) throws IOException {
+        Optional<String> refusal = levels.refusal(machines.versions());
+        if (refusal.isPresent()) {
+            throw new IOException(refusal.get());
+        }
+    }
+
+    /** An object that has these results, by method name. Other calls have no effect: clocks stand still, and requests never complete. */
+    private static <T> T stub(Class<T> type, Map<String, Object> results) {
+        Map<Class<?>, Object> nothing = Map.of(
+                void.class,
+                "",
+                boolean.class,
+                false,
+                long.class,
+                0L,
+                CompletableFuture.class,
+                new CompletableFuture<>());
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                    Object result = results.getOrDefault(method.getName(), nothing.get(method.getReturnType()));
+                    if (result == null) {
+                        throw new UnsupportedOperationException(method + " needs a running node");
+                    }
+                    return result;
+                }));
+    }
+}

@@ -1,0 +1,102 @@
+package org.consort.host.durable.backup;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.consort.Member;
+import org.consort.View;
+import org.consort.host.base.wire.Entries;
+import org.consort.host.durable.storage.EntryFormatter;
+import org.consort.host.durable.storage.SnapshotFile;
+import org.consort.host.kernel.log.GroupSnapshot;
+import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.UndeliveredTail;
+
+/**
+ * A group's state in a backup or a log: a snapshot, and the entries after it. It has none of the protocol's records. The entries stay
+ * unapplied, so making a backup from a log needs no model.
+ *
+ * @param group the group's name
+ * @param snapshot in the format of {@link GroupSnapshot}; its checksum has been verified
+ * @param head of the snapshot
+ * @param tail atomic blocks and views
+ * @param committedIndex later entries may or may not have been committed
+ */
+public record SavedState(
+        String group, Source snapshot, GroupSnapshot.Head head, List<UndeliveredTail.Entry> tail, long committedIndex) {
+
+    /** Bytes that can be read several times. */
+    public interface Source {
+        /** Reads them from the beginning. */
+        void read(SnapshotFile.Use<?> use) throws IOException;
+    }
+
+    /** The index of the last entry. */
+    public long lastIndex() {
+        return head.lastIndex()
+                + tail.stream().mapToLong(UndeliveredTail.Entry::indexes).sum();
+    }
+
+    /**
+     * The state after the entry with this index.
+     *
+     * @throws IllegalArgumentException if that is before the snapshot, or after the last entry
+     */
+    public SavedState until(long index) {
+        if (index < head.lastIndex() || index > lastIndex()) {
+            throw new IllegalArgumentException(
+                    "index " + index + " is not available: choose one from " + head.lastIndex() + " to " + lastIndex());
+        }
+        List<UndeliveredTail.Entry> kept = new ArrayList<>();
+        long left = index - head.lastIndex();
+        for (UndeliveredTail.Entry entry : tail) {
+            if (entry.indexes() <= left) {
+                kept.add(entry);
+            } else if (left > 0 && entry instanceof UndeliveredTail.Ordered ordered) {
+                kept.add(new UndeliveredTail.Ordered(prefix(ordered.block(), (int) left)));
+            }
+            left -= entry.indexes();
+        }
+        return new SavedState(group, snapshot, head, kept, committedIndex);
+    }
+
+    private static Block prefix(Block block, int entries) {
+        int length = 0;
+        for (int i = 0; i < entries; i++) {
+            length += Entries.HEADER + Entries.length(block.slab().bytes(), block.offset() + length);
+        }
+        return new Block(block.origin(), block.level(), entries, block.slab(), block.offset(), length);
+    }
+
+    /** Hands out the tail in order: each block with its first index, and each view. */
+    void replay(BiConsumer<Block, Long> blocks, Consumer<View> views) {
+        long index = head.lastIndex() + 1;
+        for (UndeliveredTail.Entry entry : tail) {
+            if (entry instanceof UndeliveredTail.Ordered ordered) {
+                blocks.accept(ordered.block(), index);
+            } else if (entry instanceof UndeliveredTail.Entered entered) {
+                views.accept(entered.view());
+            }
+            index += entry.indexes();
+        }
+    }
+
+    /** Describes each model of the snapshot and each later entry in a line that begins with its index. */
+    public void dump(Consumer<String> lines) throws IOException {
+        EntryFormatter formatter = new EntryFormatter();
+        snapshot.read(in -> GroupSnapshot.read(in, (model, part) -> {
+            formatter.addModel(model);
+            lines.accept(head.lastIndex() + " snapshot of=" + model + " bytes="
+                    + part.transferTo(OutputStream.nullOutputStream()));
+        }));
+        formatter.addSenders(head.view());
+        replay((block, first) -> formatter.format(block, first, (line, payload) -> lines.accept(line)), view -> {
+            formatter.addSenders(view);
+            lines.accept(view.index() + " view members="
+                    + view.members().stream().map(Member::name).toList());
+        });
+    }
+}

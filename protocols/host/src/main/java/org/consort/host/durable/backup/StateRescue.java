@@ -1,0 +1,196 @@
+package org.consort.host.durable.backup;
+
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.consort.host.admission.retained.LocalSnapshot;
+import org.consort.host.base.runtime.Disk;
+import org.consort.host.base.runtime.JvmDisk;
+import org.consort.host.base.runtime.PrivateDirectory;
+import org.consort.host.base.runtime.Spool;
+import org.consort.host.kernel.context.GroupContext;
+import org.consort.host.kernel.log.GroupSnapshot;
+import org.consort.host.kernel.log.StateMachineLookup;
+import org.consort.host.kernel.state.GroupState;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.protocol.Block;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Saves the state of a group in memory before this node gives it up, if no other copy may remain. A rescue file is a {@link BackupFile}, and only an operator
+ * can decide to restore it. The methods capture the state on the group's thread, and write it on the transfer executor.
+ */
+public final class StateRescue {
+    private static final Logger LOG = LoggerFactory.getLogger(StateRescue.class);
+    private static final long RETRY_NANOS = 2_000_000_000L;
+
+    private final GroupContext host;
+    private final String group;
+    private final AtomicBoolean isListDue = new AtomicBoolean();
+    private volatile CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
+
+    public StateRescue(GroupContext host) {
+        this.host = host;
+        this.group = host.requestedSettings().name();
+    }
+
+    /** Completes when all files so far are on disk, or their failures are logged. Any thread. */
+    public CompletableFuture<Void> written() {
+        return written;
+    }
+
+    /** Puts the group's rescue files into the status, and repeats that for as long as there are any. Blocks. */
+    public void list() {
+        Pattern names = Pattern.compile("rescue-" + Pattern.quote(group) + "-\\p{XDigit}+-\\d+(\\.\\d+)?\\.backup");
+        Path directory = host.environment().dataDirectory().path();
+        List<Path> files = Stream.ofNullable(directory.toFile().list())
+                .flatMap(Stream::of)
+                .filter(names.asMatchPredicate())
+                .sorted()
+                .map(directory::resolve)
+                .toList();
+        host.status().rescueFiles(files);
+        if (!files.isEmpty() && !isListDue.getAndSet(true)) {
+            later(() -> {
+                isListDue.set(false);
+                list();
+            });
+        }
+    }
+
+    private void later(Runnable task) {
+        host.environment().after(RETRY_NANOS, () -> host.executors().transfer().offer(task));
+    }
+
+    /** Saves a state that this node has retained, and that the group may lack. If that fails, holds on to the state and tries again. */
+    public void saveRetained(LocalSnapshot copy) {
+        copy.spool();
+        copy.retain();
+        written = CompletableFuture.runAsync(
+                () -> writeRetained(copy, true), host.executors().transfer());
+    }
+
+    private void writeRetained(LocalSnapshot copy, boolean isFirstTry) {
+        try {
+            Path file = write(copy.head(), copy.spooled());
+            host.status().rescueFails(Optional.empty());
+            host.status().diverged(file, copy.head().lastIndex());
+            if (!copy.incompleteModels().isEmpty()) {
+                LOG.error(
+                        "CONSORT-H205 group={} {} is incomplete: the models {} could not write their state, or their bundles were missing",
+                        group,
+                        file,
+                        copy.incompleteModels());
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            if (isFirstTry) {
+                LOG.error("CONSORT-H205 group={} the state that this node gives up can't be saved", group, e);
+            }
+            host.status()
+                    .rescueFails(Optional.of("this node holds state that the group may lack, and can't save it: "
+                            + e.getMessage() + ". Free some space, and don't stop the node"));
+            later(() -> writeRetained(copy, false));
+            return;
+        }
+        copy.close();
+    }
+
+    /** Saves the state of a failing member. A model's bug strikes all members at the same entry, and the model may have applied a part of it. */
+    public void saveFailed(GroupState state) {
+        GroupSnapshot.Head last = state.head();
+        // The models may have applied a part of the next block, and a restored group must not repeat its indexes.
+        GroupSnapshot.Head head = new GroupSnapshot.Head(
+                last.epoch(),
+                last.lastIndex() + Block.LIMIT_ENTRIES,
+                last.stack(),
+                last.view(),
+                last.vote(),
+                last.duplicates(),
+                last.partials());
+        Map<String, Snapshot> snapshots = new TreeMap<>();
+        Map<String, Throwable> omitted = new TreeMap<>();
+        for (StateMachineLookup.Model model : state.machines().enabled(state.levels())) {
+            try {
+                snapshots.put(model.name(), model.machine().snapshot());
+            } catch (RuntimeException | Error e) {
+                omitted.put(model.name(), e);
+            }
+        }
+        written = CompletableFuture.runAsync(
+                () -> writeFailed(head, snapshots, omitted), host.executors().transfer());
+    }
+
+    /** @param omitted the models whose state can't be saved. They must not cost the others theirs */
+    private void writeFailed(GroupSnapshot.Head head, Map<String, Snapshot> snapshots, Map<String, Throwable> omitted) {
+        LOG.info("group={} is saving the state of the failed member", group);
+        Map<String, Spool> spools = new TreeMap<>();
+        snapshots.forEach((name, snapshot) -> {
+            Spool spool = new Spool(host.environment().dataDirectory().unrestricted());
+            spools.put(name, spool);
+            try (snapshot) {
+                snapshot.writeTo(spool.output());
+            } catch (IOException | RuntimeException | Error e) {
+                spool.discard();
+                omitted.put(name, e);
+            }
+        });
+        try {
+            // A full disk is not the model's fault, and a file without that model would hide a complete one elsewhere.
+            for (Spool spool : spools.values()) {
+                spool.checkWritten();
+            }
+            spools.keySet().removeAll(omitted.keySet());
+            LOG.warn(
+                    "CONSORT-H422 group={} the state of the failed member is saved in {}{}. If no member is left, see 'All members of a group in memory have failed' in docs/operations/backup.md",
+                    group,
+                    write(head, spools),
+                    omitted.isEmpty() ? "" : ", without the models " + omitted);
+        } catch (IOException | RuntimeException | Error e) {
+            LOG.error("CONSORT-H423 group={} the state of the failed member can't be saved", group, e);
+        } finally {
+            spools.values().forEach(Spool::discard);
+        }
+    }
+
+    /** The file appears only when it is complete, and never replaces another one. */
+    private Path write(GroupSnapshot.Head head, Map<String, Spool> models) throws IOException {
+        Path directory = host.environment().dataDirectory().path();
+        String name = "rescue-" + group + "-" + Long.toHexString(head.view().line()) + "-" + head.lastIndex();
+        Path file = directory.resolve(name + ".backup");
+        for (int number = 2; Files.exists(file); number++) {
+            file = directory.resolve(name + "." + number + ".backup");
+        }
+        PrivateDirectory.create(directory);
+        Path partial = Files.createTempFile(directory, "rescue-", ".partial");
+        try (Disk folder = new JvmDisk(directory)) {
+            try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
+                BackupFile.write(
+                        group,
+                        GroupSnapshot.ofSpools(head, models)::writeTo,
+                        List.of(),
+                        Channels.newOutputStream(channel));
+                channel.force(true);
+            }
+            Files.move(partial, file);
+            folder.forceNames();
+            list();
+            return file;
+        } catch (IOException e) {
+            throw new IOException(file + " can't be written: " + e.getMessage(), e);
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
+}

@@ -1,0 +1,609 @@
+package org.consort.host.durable.recovery;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.consort.Group.Condition;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.ProtocolStack;
+import org.consort.View;
+import org.consort.host.admission.retained.LocalSnapshot;
+import org.consort.host.admission.retained.RetainedState;
+import org.consort.host.base.metrics.GroupCounters.Count;
+import org.consort.host.base.wire.LogAnnouncement;
+import org.consort.host.base.wire.LogAnnouncement.Activity;
+import org.consort.host.base.wire.StateCopy;
+import org.consort.host.durable.storage.EntryFormatter;
+import org.consort.host.durable.storage.EpochLog;
+import org.consort.host.durable.storage.LogStorage;
+import org.consort.host.kernel.context.Conditions;
+import org.consort.host.kernel.context.End;
+import org.consort.host.kernel.context.ForceAdvice;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.context.MemberContext.Phase;
+import org.consort.host.kernel.context.MembershipListener;
+import org.consort.host.kernel.context.MembershipListener.Arrival;
+import org.consort.host.kernel.log.GroupSnapshot;
+import org.consort.host.kernel.membership.Membership;
+import org.consort.host.kernel.membership.PeerLinks;
+import org.consort.host.kernel.membership.PeerSummary;
+import org.consort.host.kernel.models.MemberModels;
+import org.consort.host.kernel.modules.ProtocolStandIn;
+import org.consort.host.kernel.modules.ResolvedStack;
+import org.consort.host.kernel.state.GroupState;
+import org.consort.spi.MalformedException;
+import org.consort.spi.Slab;
+import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.EpochStart;
+import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.UndeliveredTail;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Restarts this node from its log on disk, in the same way whether or not the group is running. The steps follow each other in this file:
+ *
+ * <ol>
+ *   <li><b>Read</b> the files. Every member begins here. If there is no log, the node joins or founds the group.
+ *   <li><b>Restore</b> the models from the snapshot, or take them over from the previous incarnation.
+ *   <li><b>Resume</b> the protocol. It follows or campaigns among the {@link Replicas}.
+ *   <li><b>Enter</b> the view, with an ordinary entry of the log.
+ * </ol>
+ *
+ * <p>A node whose log is too old <b>catches up</b> with a snapshot first. See {@code docs/internals/adr/0058-fixed-voters.md}. Group's thread.
+ */
+public final class GroupRecovery implements MembershipListener {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupRecovery.class);
+
+    /** For how many suspicion timeouts a node looks for the group on another transport than its log names. */
+    private static final int REDIRECT_FACTOR = 4;
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final RetainedState retained;
+    private final Membership membership;
+    private final MemberModels models;
+    private final LogStorage storage;
+    private final PeerLinks peers;
+    private final Replicas replicas;
+    private final TransportRedirect redirect;
+    private final Conditions.Source readOverdue;
+    private final long suspicionNanos;
+    private volatile long readDueNanos;
+    private boolean isReading = true;
+    private boolean hasLog;
+    private boolean isLogUnread;
+
+    /** Why the protocol does not run, and what its log has after the state. */
+    private String parked = "";
+
+    private UndeliveredTail parkedTail = UndeliveredTail.NONE;
+
+    /** Present while another node's state is on its way: the records that outlive the log. */
+    private Optional<List<byte[]>> kept = Optional.empty();
+
+    private Optional<MemberId> snapshotSource = Optional.empty();
+
+    /** The last index that the protocol has delivered. A state that was taken over is ahead of it at first. */
+    private long replayedIndex;
+
+    private String refusal = "";
+    private long viewNanos;
+    private String wantedTransport = "";
+    private long redirectNanos = Long.MIN_VALUE;
+
+    public GroupRecovery(
+            MemberContext context,
+            GroupState state,
+            RetainedState retained,
+            Membership membership,
+            MemberModels models,
+            LogStorage storage,
+            PeerLinks peers,
+            Replicas replicas,
+            TransportRedirect redirect) {
+        this.context = context;
+        this.state = state;
+        this.retained = retained;
+        this.membership = membership;
+        this.models = models;
+        this.storage = storage;
+        this.peers = peers;
+        this.replicas = replicas;
+        this.redirect = redirect;
+        this.readOverdue = context.conditions().source(Condition.Kind.DISK_FAILING);
+        this.suspicionNanos = context.settings().timing().suspicionNanos();
+    }
+
+    // ---- 1. read
+
+    /** The first step of every member, whatever stack is configured: what counts is the stack that the group had, and the log names it. */
+    public void begin() {
+        readDueNanos = context.now() + TimeUnit.SECONDS.toNanos(EpochLog.OVERDUE_SECONDS);
+        // After all that the previous incarnation has yet to write: snapshots, and then records.
+        context.executors()
+                .transfer()
+                .execute(() -> context.executors().storage().execute(this::read));
+    }
+
+    private void read() {
+        readDueNanos = Long.MAX_VALUE;
+        new LogReader(context, storage, retained)
+                .read(found -> found.ifPresentOrElse(this::restore, () -> isReading = false));
+    }
+
+    // ---- 2. restore
+
+    private void restore(LogReader.Found log) {
+        GroupSnapshot.Head head = log.head();
+        if (!context.notes().takeRedirected() && !head.stack().transport().equals(state.mainPath().transport)) {
+            wantedTransport = head.stack().transport();
+            return;
+        }
+        context.explain("this node is restoring the state of its models from its log");
+        LOG.info(
+                "group={} member={} log=found dir={} id={} epoch={} index={} bytes={}",
+                context.name(),
+                context.self(),
+                storage.disk().where(),
+                Long.toHexString(head.view().line()),
+                head.epoch(),
+                head.lastIndex(),
+                log.files().bytes());
+        isLogUnread = context.group().isLogUnreadable(head.stack().protocol());
+        boolean hasLaterCopy = retained.logFound(head);
+        Optional<LocalSnapshot> own = retained.resumable().filter(copy -> hasLaterCopy);
+        Consumer<Throwable> failed =
+                e -> context.finish(End.FAILED, "the state in this node's log can't be restored: " + e);
+        if (own.isPresent()) {
+            models.restore(
+                    own.get()::restoreSpooled, count -> takeOver(log, own.get(), count), e -> startFromSnapshot());
+            return;
+        }
+        retained.makeRoom();
+        if (hasLaterCopy && isLogUnread && retained.isOnlyInMemory()) {
+            models.restore(retained::restore, spare -> restored(log, retained.completeRestore(state, spare)), failed);
+        } else {
+            models.restore(
+                    machines -> log.snapshot().read(in -> GroupSnapshot.restore(in, machines)),
+                    read -> restored(log, state.adopt(read)),
+                    failed);
+        }
+    }
+
+    private void takeOver(LogReader.Found log, LocalSnapshot own, int restored) {
+        if (own.handOver(state.machines(), restored)) {
+            retained.discard();
+            context.counters().add(Count.TRANSFERS_INCREMENTAL_RECEIVED);
+            restored(log, state.adopt(own.head()));
+        } else {
+            startFromSnapshot();
+        }
+    }
+
+    private void startFromSnapshot() {
+        retained.discard();
+        context.finish(End.RENEWED, "this node can't continue from the state that it had in memory");
+    }
+
+    // ---- 3. resume the protocol
+
+    private void restored(LogReader.Found log, Optional<String> missing) {
+        if (missing.isPresent()) {
+            context.finish(
+                    End.FAILED,
+                    "the group can't be recovered from this node's log: " + missing.get()
+                            + ". Install what wrote the log");
+            return;
+        }
+        isReading = false;
+        hasLog = true;
+        wantedTransport = state.namedStack().transport();
+        redirectNanos = context.now() + (state.isOnGroupTransport() ? 0 : REDIRECT_FACTOR * suspicionNanos);
+        if (isLogUnread) {
+            storage.reopen(log.files(), 0, new ProtocolStandIn.Machine());
+            parkFailedProtocol();
+            return;
+        }
+        try {
+            resume(log.head().view(), log.head().lastIndex(), machine -> {
+                EpochLog reopened = storage.reopen(log.files(), log.snapshot().bytes(), machine);
+                if (hasProtocolFailed()) {
+                    storage.suspend();
+                }
+                log.files().replay(machine::recovered);
+                return reopened;
+            });
+        } catch (MalformedException e) {
+            context.finish(
+                    End.FAILED,
+                    "the records in " + storage.disk().where() + " are intact, but can't be decoded: " + e.getMessage()
+                            + "; was a log file deleted, or were they written by another version?");
+        }
+        if (!state.isComplete()) {
+            context.notes().distrust(true);
+        }
+        if (hasLog() && replayedIndex < state.lastIndex()) {
+            startFromSnapshot();
+        } else if (hasProtocolFailed() && !state.isEpochEnding()) {
+            copyTail();
+            parkFailedProtocol();
+        }
+    }
+
+    private void copyTail() {
+        UndeliveredTail tail = salvage();
+        parkedTail = new UndeliveredTail(tail.progress(), GroupState.copyLogEntries(tail));
+    }
+
+    private void resume(View view, long lastIndex, Function<Protocol, EpochLog> open) {
+        replayedIndex = lastIndex;
+        viewNanos = context.now();
+        membership.resumeProtocol(
+                new EpochStart(state.epoch(), view, lastIndex + 1, List.of(), false, state.voters()), open);
+    }
+
+    /** Resumes the protocol at the present state, with a new log. The old one stays until that is stable. */
+    private void beginLog(List<byte[]> records) {
+        ResolvedStack stack = state.stack();
+        if (hasProtocolFailed() || stack.factory() instanceof ProtocolStandIn) {
+            parkFailedProtocol();
+            return;
+        }
+        resume(state.view(), state.lastIndex(), machine -> {
+            records.forEach(record -> machine.recovered(Slab.of(ByteBuffer.wrap(record)), 0, record.length));
+            return storage.open(stack.factory(), stack.settings(), machine, false)
+                    .orElseThrow();
+        });
+    }
+
+    /** The protocol of this node, which is not a member yet, delivers the log up to an index. Returns false if the state includes that already. */
+    public boolean replays(long index) {
+        replayedIndex = index;
+        return index > state.lastIndex();
+    }
+
+    /** Continues with the next epoch, if the stack was changed before this node has become a member. */
+    public void advance() {
+        if (!hasLog() || !state.isEpochEnding()) {
+            return;
+        }
+        ProtocolStack before = state.stack().over("");
+        stopProtocol();
+        Optional<String> missing = state.followChange();
+        wantedTransport = state.namedStack().transport();
+        redirectNanos = Long.MIN_VALUE;
+        if (missing.isPresent()) {
+            context.finish(End.FAILED, missing.get());
+        } else if (state.stack().isInMemory()) {
+            // See docs/internals/adr/0055-leaving-durable-storage.md.
+            parked = "this node's log ends with the change to the stack '" + state.namedStack()
+                    + "', which keeps no log, so it waits for a running member. Start all nodes. If none of them is a"
+                    + " member then, continue with the state at that change, without the later entries: "
+                    + new ForceAdvice(context.name(), before).command();
+        } else if (state.isOnGroupTransport()) {
+            beginLog(List.of());
+        }
+    }
+
+    private void stopProtocol() {
+        membership.stopProtocol();
+        storage.suspend();
+    }
+
+    private void parkFailedProtocol() {
+        parked = "this node keeps the group's log, and waits for a running member. "
+                + (isLogUnread ? "Don't restart it, because the protocol can't read the log. " : "")
+                + "If there is no member, install a corrected bundle, or continue with another durable protocol, for example: consort shell \"stack set "
+                + context.name() + " quorum storage=durable --force\"";
+        stopProtocol();
+    }
+
+    // ---- 4. enter the view
+
+    /** Returns the node from which this one has to {@linkplain #beginTransfer catch up} now, if any. */
+    public Optional<MemberId> tick(long nowNanos) {
+        Optional<MemberId> source =
+                snapshotSource.or(() -> findSource(this::isInLaterEpoch)).or(this::trustedSource);
+        snapshotSource = Optional.empty();
+        if (context.phase() == Phase.MEMBER) {
+            // Its next incarnation reopens the log.
+            if (source.isPresent()
+                    || !context.isLeaving() && replicas.accepted().anyMatch(this::hasLeftBehind)) {
+                context.finish(End.EXCLUDED, "the group has continued without this member");
+            }
+            return Optional.empty();
+        }
+        if (kept.isPresent() || isSeeking() && renews()) {
+            return Optional.empty();
+        }
+        readOverdue.set(
+                nowNanos > readDueNanos
+                        ? "this node waits for earlier writes to "
+                                + storage.disk().where()
+                        : "");
+        if (readOverdue.isRaised()) {
+            context.explain(readOverdue.message());
+        }
+        followTransport(nowNanos);
+        if (isSeeking() && source.isEmpty()) {
+            askForAdmission(nowNanos);
+        }
+        return source.filter(from -> isSeeking());
+    }
+
+    private boolean hasLeftBehind(LogAnnouncement other) {
+        return other.acceptedIndex() == state.lastIndex()
+                && other.viewWithout() > state.view().number();
+    }
+
+    /** Ends this incarnation if only another one can become a member. */
+    private boolean renews() {
+        Optional<MemberId> known = state.view()
+                .member(context.self().name())
+                .map(Member::id)
+                .filter(id -> !context.self().succeeds(id));
+        if (known.isPresent()) {
+            context.notes().noteIncarnation(known.get().incarnation());
+            context.finish(End.RENEWED, "the group knows this incarnation of the node, or a later one");
+        } else if (hasProtocolFailed()
+                && !context.modules().isAway(state.namedStack().protocol())
+                && replicas.accepted()
+                        .anyMatch(other -> other.copy().kind() == StateCopy.Kind.ACTIVE
+                                && other.viewWithout() > state.view().number())) {
+            context.status().forgetFailure(state.namedStack().protocol());
+            context.finish(End.RENEWED, "the group is running, so this node tries its protocol again");
+        }
+        return context.phase() == Phase.OVER;
+    }
+
+    private void askForAdmission(long nowNanos) {
+        boolean knowsAll = true;
+        for (Member member : state.view().members()) {
+            if (!member.name().equals(context.self().name())) {
+                PeerSummary peer =
+                        peers.lease(member.id(), state.mainPath(), state.addressOf(member), nowNanos + suspicionNanos);
+                knowsAll &= peer.isGone()
+                        || replicas.accepted()
+                                .anyMatch(other -> other.sender().name().equals(member.name()));
+            }
+        }
+        long backoffNanos =
+                context.group().exclusions().waitNanos(context.self().name(), nowNanos);
+        if (!state.isOnGroupTransport()) {
+            return;
+        }
+        explain(backoffNanos);
+        if (state.hasProtocol()) {
+            // A leader removes the members that it has no contact with, so they must have been silent for as long as
+            // always.
+            boolean leads = state.protocol().leader(state.view()).equals(Optional.of(context.self()));
+            if (leads ? knowsAll || nowNanos - viewNanos > suspicionNanos : backoffNanos == 0) {
+                state.protocol().admit(context.introduction(), nowNanos);
+            }
+        }
+    }
+
+    private void explain(long backoffNanos) {
+        String waiting = backoffNanos > 0
+                ? "it was excluded too often, and joins again in " + (backoffNanos / 1_000_000_000 + 1) + " s"
+                : state.isOnDisk() ? "it is catching up" : "it is writing a snapshot";
+        String why = Stream.of(
+                        replicas.conflict().orElse(""),
+                        context.conditions().message(Condition.Kind.DISK_FAILING),
+                        parked,
+                        context.executors().callbacks().lag() ? "it waits for the application's callbacks" : "",
+                        state.stalled() + replicas.forceAdvice())
+                .filter(text -> !text.isEmpty())
+                .findFirst()
+                .orElse(waiting);
+        context.explain((why.equals(parked) ? "" : "this node has the group's log, but ") + why + refusal);
+    }
+
+    /** Why the search for the group has failed in a way that needs an operator; empty if it has not. */
+    public void refused(String why) {
+        refusal = why.isEmpty() ? "" : "; " + why;
+    }
+
+    /** A node runs on the transport that its log names. It tries another one for a while if a node in a later epoch is there. */
+    private void followTransport(long nowNanos) {
+        String here = state.mainPath().transport;
+        String there = replicas.accepted()
+                .filter(other -> other.copy().epoch() > state.epoch() && other.activity() != Activity.PARKED)
+                .flatMap(other -> other.sender().addresses().keySet().stream())
+                .findFirst()
+                .orElse(wantedTransport);
+        if (!there.isEmpty() && !there.equals(here) && nowNanos >= redirectNanos) {
+            redirectNanos = nowNanos + suspicionNanos;
+            String why = "the group's log continues on transport '" + there + "'";
+            if (redirect.isPossible(there)) {
+                redirect.to(there, why);
+            } else {
+                // It may not have started yet: services start in any order.
+                context.explain(why
+                        + ", which this node does not have: configure one with that name; the node waits until then");
+            }
+        }
+    }
+
+    /** The protocol has installed a view, and this node is not a member yet. */
+    public void installed(View view) {
+        viewNanos = context.now();
+        if (!view.contains(context.self())) {
+            state.replay(view);
+        } else if (trustedSource().isPresent()) {
+            context.finish(End.RENEWED, "this node needs the group's state in place of its own");
+        } else if (!renews()) {
+            membership.enter(view);
+        }
+    }
+
+    @Override
+    public void joined(View view, Arrival how) {
+        readOverdue.clear();
+        replicas.freeze(false);
+        context.notes().distrust(false);
+        context.group().exclusions().recordReturn(context.self().name(), context.now());
+    }
+
+    // ---- if the log is too old
+
+    /** See {@link org.consort.spi.protocol.ProtocolContext#needsSnapshot}. */
+    public void needsSnapshot(MemberId from) {
+        snapshotSource = context.phase() == Phase.MEMBER
+                ? Optional.of(from)
+                : findSource(other -> other.sender().id().equals(from));
+    }
+
+    private boolean isInLaterEpoch(LogAnnouncement other) {
+        return other.copy().epoch() > state.epoch()
+                && other.acceptedIndex() == state.lastIndex()
+                && (hasLog() || !state.stalled().isEmpty());
+    }
+
+    /** The snapshot on disk may be incomplete, or have the fault for which a model has ejected this node. */
+    private Optional<MemberId> trustedSource() {
+        return findSource(other ->
+                context.notes().isDistrusted() && hasLog() && other.copy().isMember() && state.hasProtocol());
+    }
+
+    private Optional<MemberId> findSource(Predicate<LogAnnouncement> suits) {
+        return replicas.accepted()
+                .filter(other -> other.activity() == Activity.READY
+                        && other.copy().index() >= state.lastIndex()
+                        && suits.test(other))
+                .map(LogAnnouncement::sender)
+                .filter(other -> !hasLog() || !state.addressOf(other).isEmpty())
+                .map(Member::id)
+                .findFirst();
+    }
+
+    /** Stops voting and acknowledging, because the models get another node's state. If that fails, the next incarnation reads the log again. */
+    public void beginTransfer() {
+        kept = Optional.of(state.hasProtocol() ? state.protocol().recordsToKeep() : List.of());
+        copyTail();
+        replicas.freeze(true);
+        stopProtocol();
+    }
+
+    /** Why the state that the models have received must not replace this node's log; empty if it may. */
+    public Optional<String> refusal() {
+        return hasLog() && !replicas.isOwnLogIncluded()
+                ? Optional.of("the other node's state lacks committed entries of this node's log")
+                : Optional.empty();
+    }
+
+    /** The models have another node's state, to which this record of the protocol belongs. */
+    public void caughtUp(byte[] snapshotRecord) {
+        List<byte[]> records = new ArrayList<>(List.of(snapshotRecord));
+        if (replicas.own().epoch() == state.epoch()) {
+            records.addAll(kept.orElseThrow());
+        }
+        // The snapshot does not show whether it includes the entries that were not delivered here.
+        long index = replicas.own().index() + 1;
+        for (UndeliveredTail.Entry entry : parkedTail.entries()) {
+            if (entry instanceof UndeliveredTail.Ordered ordered) {
+                overwritten(ordered.block(), index);
+            }
+            index += entry.indexes();
+        }
+        LOG.info(
+                "group={} member={} log=caught-up epoch={} index={}",
+                context.name(),
+                context.self(),
+                state.epoch(),
+                state.lastIndex());
+        kept = Optional.empty();
+        parked = "";
+        parkedTail = UndeliveredTail.NONE;
+        isLogUnread = false;
+        wantedTransport = "";
+        replicas.freeze(false);
+        try {
+            if (!renews()) {
+                beginLog(records);
+                context.notes().distrust(false);
+            }
+        } catch (MalformedException e) {
+            context.finish(End.RENEWED, "the snapshot can't replace this node's log: " + e.getMessage());
+        }
+    }
+
+    /** See {@link org.consort.spi.protocol.ProtocolContext#overwritten}. */
+    public void overwritten(Block block, long firstIndex) {
+        EntryFormatter formatter = new EntryFormatter();
+        formatter.addSenders(state.view());
+        state.machines().all().forEach(model -> formatter.addModel(model.name()));
+        storage.keepOverwritten(block, firstIndex, formatter);
+    }
+
+    // ---- if an operator forces the group
+
+    /** What the log of this node has after its state. */
+    public UndeliveredTail salvage() {
+        return state.hasProtocol() ? state.protocol().salvage() : parkedTail;
+    }
+
+    /** This node is about to begin the log of a new group. */
+    public void closeLog() {
+        stopProtocol();
+        if (isLogUnread) {
+            storage.keepCopy();
+        }
+    }
+
+    /** The group was forced to continue with another node's log. This node neither votes nor acknowledges any more, even after a restart. */
+    public void suspendLog() {
+        storage.abandon();
+    }
+
+    /** Ends this member, after {@link #suspendLog}. */
+    public void abandonLog() {
+        new LogReader(context, storage, retained).refuseAbandoned();
+    }
+
+    // ---- how far the restart has come
+
+    /** Whether this node has a log of a protocol that has failed. That protocol only reads it. */
+    public boolean hasProtocolFailed() {
+        return hasLog()
+                && context.status().failureOf(state.stack().factory().type()).isPresent();
+    }
+
+    /** Whether a failed protocol has done all that this node needs of it. If it then fails to stop, its log is still readable. */
+    public boolean isParked() {
+        return hasProtocolFailed() && !parked.isEmpty();
+    }
+
+    /** Whether this node's log may have entries after its state that a failed protocol can't read. */
+    public boolean isLogUnread() {
+        return hasLog() && isLogUnread;
+    }
+
+    /** True until this node knows what it has on disk. Meanwhile it does not look for the group. */
+    public boolean isReading() {
+        return isReading;
+    }
+
+    /** True if this node is in no group but has the log of one, so that it must not found another. */
+    public boolean hasLog() {
+        return context.phase() == Phase.JOINING && hasLog;
+    }
+
+    /** Like {@link #hasLog}, and the models have the state of that log. */
+    public boolean isSeeking() {
+        return hasLog() && kept.isEmpty() && !state.isEpochEnding();
+    }
+
+    /** What this node has while it is not a member. */
+    public StateCopy describe() {
+        return hasLog() ? replicas.own() : retained.describe();
+    }
+}

@@ -1,0 +1,92 @@
+package org.consort.host.durable.recovery;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.consort.host.admission.retained.RetainedState;
+import org.consort.host.base.runtime.DiskInUseException;
+import org.consort.host.durable.storage.CorruptLogException;
+import org.consort.host.durable.storage.EpochLogFiles;
+import org.consort.host.durable.storage.LogFiles;
+import org.consort.host.durable.storage.LogStorage;
+import org.consort.host.durable.storage.SnapshotFile;
+import org.consort.host.kernel.context.End;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.log.GroupSnapshot;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads this node's log. A damaged log ends the member, with the reason and what to do.
+ */
+final class LogReader {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
+    private static final long RETRY_NANOS = 5_000_000_000L;
+
+    /** What was read of one epoch log. */
+    public record Found(EpochLogFiles files, SnapshotFile.Checked snapshot, GroupSnapshot.Head head) {}
+
+    private final MemberContext context;
+    private final LogStorage storage;
+    private final RetainedState retained;
+
+    LogReader(MemberContext context, LogStorage storage, RetainedState retained) {
+        this.retained = retained;
+        this.context = context;
+        this.storage = storage;
+    }
+
+    /** Reads the log. Storage executor; the callback gets what was found on the group's thread. */
+    void read(Consumer<Optional<Found>> then) {
+        try {
+            OptionalLong disk = storage.owner().check(storage.disk());
+            if (storage.disk().names().contains(LogFiles.ABANDONED)) {
+                context.execute(this::refuseAbandoned);
+                return;
+            }
+            EpochLogFiles files = LogFiles.read(storage.disk()).orElse(null);
+            Optional<Found> found = files == null ? Optional.empty() : Optional.of(found(files));
+            if (disk.isEmpty() && !found.isEmpty()) {
+                throw new CorruptLogException(storage.disk(), "the file 'owner' is missing");
+            }
+            disk.ifPresent(context::useDisk);
+            context.notes().hasBackup(storage.disk().names().contains(LogFiles.BACKUP));
+            Runnable adopt = retained.readFile();
+            context.execute(() -> {
+                adopt.run();
+                if (context.notes().hasBackup() || found.isPresent()) {
+                    retained.abandonFile();
+                }
+                then.accept(found);
+            });
+        } catch (DiskInUseException e) {
+            LOG.warn("CONSORT-H407 group={} member={} waits: {}", context.name(), context.self(), e.getMessage());
+            context.execute(() -> context.explain(String.valueOf(e.getMessage())));
+            context.environment()
+                    .after(RETRY_NANOS, () -> context.executors().storage().execute(() -> read(then)));
+        } catch (CorruptLogException e) {
+            LOG.error("CONSORT-H402 group={} member={} log=refused {}", context.name(), context.self(), e.getMessage());
+            context.execute(() -> context.finish(End.FAILED, String.valueOf(e.getMessage())));
+        } catch (IOException | RuntimeException e) {
+            context.execute(() -> context.finish(
+                    End.FAILED,
+                    "the log of this node in " + storage.disk().where() + " can't be read: " + e
+                            + "; make sure that the directory is readable, then start the node again"));
+        }
+    }
+
+    private Found found(EpochLogFiles files) throws IOException {
+        SnapshotFile.Checked snapshot = SnapshotFile.check(storage.disk(), files.snapshotFile());
+        return new Found(files, snapshot, snapshot.read(GroupSnapshot::readHead));
+    }
+
+    /** Together with other nodes, this one could continue the old group beside the forced one. */
+    void refuseAbandoned() {
+        context.finish(
+                End.FAILED,
+                "the group was forced to continue at another node, with a new group ID. When that node accepts writes, stop all others, and move "
+                        + storage.disk().where() + " away");
+    }
+}

@@ -1,0 +1,449 @@
+package org.consort.host.durable.recovery;
+
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.consort.Group.Condition.Kind;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.VoterId;
+import org.consort.host.base.network.NetworkPath;
+import org.consort.host.base.wire.FrameKind;
+import org.consort.host.base.wire.LogAnnouncement;
+import org.consort.host.base.wire.LogAnnouncement.Activity;
+import org.consort.host.base.wire.LogAnnouncement.Cause;
+import org.consort.host.base.wire.LogAnnouncement.Refusal;
+import org.consort.host.base.wire.StateCopy;
+import org.consort.host.kernel.context.Conditions;
+import org.consort.host.kernel.context.End;
+import org.consort.host.kernel.context.ForceAdvice;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.membership.Membership;
+import org.consort.host.kernel.membership.PeerLinks;
+import org.consort.host.kernel.membership.PeerSummary;
+import org.consort.host.kernel.models.MemberModels;
+import org.consort.host.kernel.state.GroupState;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides with which processes the protocol of a durable group works. Besides the members, these are the nodes that have restarted with their logs. Two
+ * nodes exchange {@link LogAnnouncement}s until they are in one view, and work together if each accepts the other.
+ *
+ * <p>A node refuses a log with another group ID, a log that has diverged from its own, and a second process with the name of a living one. It then ignores
+ * all other frames from there. So neither side disturbs the other, and neither gives anything up. Group's thread.
+ */
+public final class Replicas {
+    private static final Logger LOG = LoggerFactory.getLogger(Replicas.class);
+    private static final String RUNBOOK =
+            ". Both keep their data. Stop all nodes of the wrong side, and move their logs away; see 'Two nodes refuse each other' in docs/operations/durable-groups.md";
+
+    private static final String UNWRITTEN = ". One of them is not on disk yet, so don't move any log away now";
+    private static final String OTHER_ID =
+            "the logs of %s and %s have different group IDs, %x and %x: that of %s was founded, restored or forced later";
+    private static final String OTHER_HISTORY =
+            "the log of %s has committed entries that are not in the history of %s: a disk was copied, has lost data, or is too old to compare";
+    private static final String NAMESAKE = "two nodes are running as %s, one of them at %s: a disk was copied";
+
+    /** After this many suspicion timeouts, a missing majority or a duplicate node is taken to be permanent. */
+    private static final int PATIENCE_FACTOR = 15;
+
+    /** A node that has announced its log recently. */
+    private static final class Contact {
+        final long sinceNanos;
+        LogAnnouncement last;
+        long heardNanos;
+        Refusal refusal = Refusal.NONE;
+
+        /** For how long the group has been blocked since that node came. A pause of this process counts for little. */
+        long blockedNanos;
+
+        /** Whether the group has been blocked without this voter. It then takes part whatever its size. */
+        boolean isNeeded;
+
+        Contact(LogAnnouncement first, long nowNanos) {
+            last = first;
+            sinceNanos = nowNanos;
+        }
+
+        /** Why either side refuses the other. */
+        Refusal conflict() {
+            return refusal.exists() ? refusal : last.refusal();
+        }
+
+        boolean isAccepted() {
+            return !conflict().exists() && last.acceptedIndex() > 0;
+        }
+    }
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final Membership membership;
+    private final MemberModels models;
+    private final PeerLinks peers;
+    private final Function<LogAnnouncement, Optional<String>> admission;
+    private final Conditions.Source otherLog;
+    private final long suspicionNanos;
+    private final Map<MemberId, Contact> contacts = new LinkedHashMap<>();
+
+    /** The connected nodes that were accepted when they last announced their logs, however long ago. */
+    private final Set<MemberId> heard = new HashSet<>();
+
+    /** The connected nodes whose logs begin with a change to a durable stack that this member has not seen yet. */
+    private final Set<MemberId> inLaterEpoch = new HashSet<>();
+
+    /** What this node's log has. It is not updated while the models hold another node's state. */
+    private StateCopy own = StateCopy.NONE;
+
+    private long timeline;
+    private boolean isFrozen;
+    private long nextAnnouncementNanos = Long.MIN_VALUE;
+    private long majorityNanos;
+    private boolean lacksMajority;
+
+    /** @param admission says which module a node lacks */
+    public Replicas(
+            MemberContext context,
+            GroupState state,
+            Membership membership,
+            MemberModels models,
+            PeerLinks peers,
+            Function<LogAnnouncement, Optional<String>> admission) {
+        this.context = context;
+        this.state = state;
+        this.membership = membership;
+        this.models = models;
+        this.peers = peers;
+        this.admission = admission;
+        this.otherLog = context.conditions().source(Kind.OTHER_GROUP);
+        this.suspicionNanos = context.settings().timing().suspicionNanos();
+        this.majorityNanos = context.now();
+    }
+
+    public void onAnnouncement(MemberId from, NetworkPath path, LogAnnouncement announcement, long nowNanos) {
+        Member sender = announcement.sender();
+        if (!sender.id().equals(from)) {
+            throw new MalformedException("an announcement of " + sender.id() + " sent by " + from);
+        }
+        if (!state.isDurable()) {
+            if (announcement.copy().epoch() > state.epoch()) {
+                inLaterEpoch.add(from);
+            }
+            return;
+        }
+        String address = state.addressOf(sender);
+        peers.lease(from, address.isEmpty() ? path : state.mainPath(), address, nowNanos + 2 * suspicionNanos);
+        // Only one process can listen at an address.
+        contacts.values()
+                .removeIf(other -> isNamesake(other.last.sender(), sender)
+                        && other.last.sender().addresses().equals(sender.addresses()));
+        boolean isNew = !contacts.containsKey(from);
+        Contact contact = contacts.computeIfAbsent(from, id -> new Contact(announcement, nowNanos));
+        contact.last = announcement;
+        contact.heardNanos = nowNanos;
+        check(contact);
+        if (isDuplicate(contact, nowNanos)) {
+            // Otherwise this process would cast the other one's vote as soon as some node loses sight of that.
+            log(contact.conflict().why());
+            context.finish(End.FAILED, contact.conflict().why());
+            return;
+        }
+        if (isNew && !peers.isGone(from)) {
+            announce(peers.find(from).orElseThrow(), nowNanos);
+        }
+        publish(nowNanos);
+    }
+
+    public void tick(long nowNanos) {
+        heard.removeIf(peers::isGone);
+        inLaterEpoch.removeIf(peers::isGone);
+        if (!state.isDurable() && contacts.isEmpty()) {
+            return;
+        }
+        contacts.entrySet()
+                .removeIf(each -> !state.isDurable()
+                        || peers.isGone(each.getKey())
+                        || nowNanos - each.getValue().heardNanos > suspicionNanos);
+        if (state.isDurable() && nowNanos >= nextAnnouncementNanos) {
+            long intervalNanos = context.settings().timing().joinRetryNanos() / 2;
+            nextAnnouncementNanos = nowNanos + intervalNanos;
+            for (Contact contact : contacts.values()) {
+                contact.blockedNanos = state.stalled().isEmpty() ? 0 : contact.blockedNanos + intervalNanos;
+                check(contact);
+            }
+            peers.linked().forEach(peer -> announce(peer, nowNanos));
+        }
+        publish(nowNanos);
+        report(nowNanos);
+    }
+
+    private void announce(PeerSummary to, long nowNanos) {
+        Contact contact = contacts.get(to.id());
+        View view = state.view();
+        boolean wantsAnswer = !to.isMember()
+                || to.viewNumber() != view.number()
+                || !state.stalled().isEmpty()
+                || isRefused(to.id());
+        if (wantsAnswer || contact != null && contact.last.wantsAnswer()) {
+            NetworkPath path = state.mainPath();
+            Member self = new Member(
+                    0,
+                    context.self(),
+                    Map.of(path.transport, path.address),
+                    context.introduction().properties());
+            StateCopy copy = own();
+            LogAnnouncement announcement = new LogAnnouncement(
+                    self,
+                    copy,
+                    timeline,
+                    activity(),
+                    context.group().protocolVersions(),
+                    models.versions(),
+                    wantsAnswer,
+                    isFrozen || view.contains(to.id()) ? 0 : view.number(),
+                    contact == null ? 0 : contact.last.copy().index(),
+                    contact == null ? Refusal.NONE : contact.refusal);
+            peers.send(to.id(), FrameKind.LOG_ANNOUNCEMENT, announcement.write(new ByteWriter()), nowNanos);
+        }
+    }
+
+    public Activity activity() {
+        if (!state.hasProtocol()) {
+            return isFrozen ? Activity.BUSY : Activity.PARKED;
+        }
+        if (!state.isOnDisk()) {
+            return state.isDiskFailing() ? Activity.FAILING : Activity.WRITING;
+        }
+        boolean isChanging = state.isEpochEnding() || state.missingModel().isPresent() || context.isEjected();
+        return isChanging ? Activity.BUSY : Activity.READY;
+    }
+
+    /** What this node's log has. */
+    StateCopy own() {
+        if (!isFrozen) {
+            own = state.describe();
+            timeline = state.lineage().timelineAt(own.index());
+        }
+        return own;
+    }
+
+    /** The models are about to get another node's state, or the log has been replaced with it. */
+    void freeze(boolean freezes) {
+        own();
+        isFrozen = freezes;
+    }
+
+    /** Whether the state in the models includes all committed entries of this node's log. */
+    boolean isOwnLogIncluded() {
+        return state.view().line() == own.line()
+                && state.lastIndex() >= own.index()
+                && state.lineage().timelineAt(own.index()) == timeline;
+    }
+
+    private void check(Contact contact) {
+        contact.isNeeded |= contact.blockedNanos > 2 * suspicionNanos
+                && state.voters().ids().contains(VoterId.of(contact.last.sender()));
+        contact.refusal = refusal(contact.last, contact.isNeeded);
+        if (contact.isAccepted()) {
+            heard.add(contact.last.sender().id());
+        } else {
+            heard.remove(contact.last.sender().id());
+        }
+    }
+
+    private Refusal refusal(LogAnnouncement other, boolean isNeeded) {
+        String self = context.self().name();
+        String name = other.sender().name();
+        long line = other.copy().line();
+        // Of two nodes, the one that is ahead can compare their histories, and knows which models the group has.
+        boolean isAhead = !isFrozen && other.copy().index() <= state.lastIndex();
+        if (line != own().line()) {
+            String newer = View.startMillis(own.line()) > View.startMillis(line) ? self : name;
+            boolean isUnwritten = activity().isUnwritten() || other.activity().isUnwritten();
+            String what = OTHER_ID.formatted(self, name, own.line(), line, newer);
+            return new Refusal(Cause.OTHER_LOG, what + (isUnwritten ? UNWRITTEN : RUNBOOK));
+        } else if (isAhead && state.lineage().timelineAt(other.copy().index()) != other.timeline()) {
+            return new Refusal(Cause.OTHER_LOG, OTHER_HISTORY.formatted(name, self) + RUNBOOK);
+        } else if (hasLivingNamesake(other.sender())) {
+            return new Refusal(
+                    Cause.DUPLICATE, NAMESAKE.formatted(name, other.sender().addresses()) + RUNBOOK);
+        } else if (other.copy().isMember() || other.activity() == Activity.PARKED) {
+            return Refusal.NONE;
+        }
+        boolean mayBeSmall = isNeeded || state.view().contains(other.sender().id());
+        return (mayBeSmall ? Optional.<String>empty() : context.memory().refusal(other.sender()))
+                .or(() -> isAhead ? admission.apply(other) : Optional.empty())
+                .map(why -> new Refusal(Cause.UNFIT, "the group refuses " + name + ": " + why))
+                .orElse(Refusal.NONE);
+    }
+
+    /** A member goes first, and otherwise the process that was heard first. */
+    private boolean hasLivingNamesake(Member process) {
+        Stream<Member> members = state.view().members().stream()
+                .filter(member -> peers.find(member.id())
+                        .filter(peer -> peer.isMember() && peer.isAlive())
+                        .isPresent());
+        Stream<Member> others = contacts.values().stream()
+                .filter(other ->
+                        !other.conflict().exists() || other.last.sender().equals(process))
+                .map(other -> other.last.sender());
+        return process.name().equals(context.self().name())
+                || Stream.concat(members, others)
+                        .filter(other -> other.name().equals(process.name()))
+                        .findFirst()
+                        .filter(first ->
+                                isNamesake(first, process) && !first.addresses().equals(process.addresses()))
+                        .isPresent();
+    }
+
+    /** Whether this process has to stop, because another one with its name is a member, or has more of the same log. */
+    private boolean isDuplicate(Contact contact, long nowNanos) {
+        LogAnnouncement other = contact.last;
+        if (own().isMember()
+                || other.refusal().cause() != Cause.DUPLICATE
+                || contact.conflict().cause() != Cause.DUPLICATE) {
+            return false;
+        }
+        if (!other.sender().name().equals(context.self().name())) {
+            return other.copy().isMember() && nowNanos - contact.sinceNanos > PATIENCE_FACTOR * suspicionNanos;
+        }
+        long lead = other.copy().index() - own.index();
+        return other.copy().isMember()
+                || lead > 0
+                || lead == 0 && context.self().succeeds(other.sender().id());
+    }
+
+    private static boolean isNamesake(Member one, Member other) {
+        return one.name().equals(other.name()) && !one.id().equals(other.id());
+    }
+
+    private void publish(long nowNanos) {
+        membership.replicas(
+                accepted()
+                        .filter(each -> each.activity() != Activity.PARKED)
+                        .map(LogAnnouncement::sender)
+                        .filter(each -> !state.addressOf(each).isEmpty())
+                        .toList(),
+                nowNanos);
+    }
+
+    /** The last announcements of the nodes that this one works with. */
+    Stream<LogAnnouncement> accepted() {
+        return contacts.values().stream().filter(Contact::isAccepted).map(contact -> contact.last);
+    }
+
+    /** Empty unless this node and that one have accepted each other. */
+    public Optional<Member> find(MemberId id) {
+        return Optional.ofNullable(contacts.get(id)).filter(Contact::isAccepted).map(contact -> contact.last.sender());
+    }
+
+    /** Whether a node that is not a member may have entries that this one lacks. */
+    public boolean mayBeAhead(MemberId node) {
+        return state.isDurable() || inLaterEpoch.contains(node);
+    }
+
+    /** A node in reach that orders entries under another group ID. */
+    public Optional<String> otherRunningGroup() {
+        return contacts.values().stream()
+                .map(contact -> contact.last)
+                .filter(other ->
+                        other.copy().line() != own().line() && other.copy().kind() == StateCopy.Kind.ACTIVE)
+                .map(other -> other.sender().name())
+                .findFirst();
+    }
+
+    /** What a node, which may be this one, does with a log of this group ID. Empty if it has none, or is out of reach. */
+    public Optional<Activity> activityOf(MemberId node, long line) {
+        return node.equals(context.self())
+                ? Optional.of(activity())
+                : Optional.ofNullable(contacts.get(node))
+                        .filter(contact -> contact.last.copy().line() == line)
+                        .map(contact -> contact.last.activity());
+    }
+
+    /**
+     * A frame of a node's protocol has arrived. Returns true if it counts. On a slow link, announcements wait behind large frames, and a frame that was dropped
+     * for that reason would only be sent again.
+     */
+    public boolean hears(MemberId from, long nowNanos) {
+        boolean isHeard = heard.contains(from);
+        if (isHeard) {
+            peers.renewLease(from, nowNanos + 2 * suspicionNanos);
+        }
+        return isHeard;
+    }
+
+    /** For the hot path. */
+    public boolean isRefused(MemberId id) {
+        Contact contact = contacts.isEmpty() ? null : contacts.get(id);
+        return contact != null && contact.conflict().exists();
+    }
+
+    private void report(long nowNanos) {
+        // A node that has moved to another address is refused until its last process is suspected.
+        String found = contacts.values().stream()
+                .filter(contact -> nowNanos - contact.sinceNanos > 2 * suspicionNanos)
+                .map(Contact::conflict)
+                .filter(refusal -> refusal.exists() && refusal.cause() != Cause.UNFIT)
+                .map(Refusal::why)
+                .findFirst()
+                .orElse("");
+        if (state.stalled().isEmpty() || hasMajority()) {
+            majorityNanos = nowNanos;
+        }
+        boolean lacks = nowNanos - majorityNanos > PATIENCE_FACTOR * suspicionNanos;
+        if (!found.isEmpty() && !found.equals(otherLog.message())) {
+            log(found);
+        }
+        otherLog.set(found);
+        if (lacks != lacksMajority) {
+            lacksMajority = lacks;
+            context.statusChanged();
+        }
+    }
+
+    private void log(String conflict) {
+        LOG.error(
+                "CONSORT-H414 group={} dir={} {}",
+                context.name(),
+                context.disk().where(),
+                conflict);
+    }
+
+    /** A stalled node hears from all nodes in reach that have a log. */
+    private boolean hasMajority() {
+        List<VoterId> voters = state.voters().ids();
+        Stream<VoterId> others = contacts.values().stream().map(contact -> VoterId.of(contact.last.sender()));
+        return voters.isEmpty()
+                || accepted().anyMatch(other -> other.copy().kind() == StateCopy.Kind.ACTIVE)
+                || Stream.concat(Stream.of(context.voterId()), others)
+                                .distinct()
+                                .filter(voters::contains)
+                                .count()
+                        > voters.size() / 2;
+    }
+
+    /** Why this node and another one refuse each other now; empty if none do. */
+    Optional<String> conflict() {
+        return contacts.values().stream()
+                .map(Contact::conflict)
+                .filter(Refusal::exists)
+                .map(Refusal::why)
+                .findFirst();
+    }
+
+    /** To be appended to the reason of a stall; empty while the group may continue by itself. */
+    public String forceAdvice() {
+        return lacksMajority && !otherLog.isRaised()
+                ? ". " + new ForceAdvice(context.name(), state.namedStack()).text(Set.of(), Set.of())
+                : "";
+    }
+}

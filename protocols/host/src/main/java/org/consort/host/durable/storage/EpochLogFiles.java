@@ -1,0 +1,118 @@
+package org.consort.host.durable.storage;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import org.consort.spi.Slab;
+
+/** An epoch log as read from disk: the snapshot to start with, and the records after it. */
+public final class EpochLogFiles {
+
+    /** Receives records. */
+    public interface RecordConsumer {
+        /** One record, borrowed. */
+        void record(Slab slab, int offset, int length);
+    }
+
+    /** A valid batch and the segment that it is in. */
+    record Kept(SegmentReader segment, SegmentReader.ValidBatch batch) {}
+
+    private final LogFileName snapshot;
+    private final List<Kept> batches = new ArrayList<>();
+    final List<LogFileName> segments = new ArrayList<>();
+    private OptionalLong next = OptionalLong.empty();
+    private long lastSegment;
+    private long lastGeneration;
+
+    EpochLogFiles(LogFileName snapshot) {
+        this.snapshot = snapshot;
+    }
+
+    /** Its number. */
+    public long epochLog() {
+        return snapshot.epochLog();
+    }
+
+    /** The last generation that was started, even if its snapshot was not completed: a number is never used again. */
+    public long lastGeneration() {
+        return lastGeneration;
+    }
+
+    /** The file of the snapshot. */
+    public String snapshotFile() {
+        return snapshot.text();
+    }
+
+    long snapshotGeneration() {
+        return snapshot.generation();
+    }
+
+    /** About how many bytes of records there are. */
+    public long bytes() {
+        long sum = 0;
+        for (Kept kept : batches) {
+            for (SegmentReader.RecordRange place : kept.batch().records()) {
+                sum += place.length();
+            }
+        }
+        return sum;
+    }
+
+    /** Hands out all records, oldest first. */
+    public void replay(RecordConsumer to) {
+        SegmentReader of = null;
+        Slab slab = Slab.of(ByteBuffer.allocate(0));
+        for (Kept kept : batches) {
+            if (kept.segment() != of) {
+                of = kept.segment();
+                slab.release();
+                slab = Slab.of(of.bytes());
+            }
+            for (SegmentReader.RecordRange place : kept.batch().records()) {
+                to.record(slab, place.offset(), place.length());
+            }
+        }
+        slab.release();
+    }
+
+    void addBatches(SegmentReader segment) {
+        long last = isEmpty() ? Long.MIN_VALUE : lastBatch();
+        for (SegmentReader.ValidBatch batch : segment.batches()) {
+            if (batch.number() > last) {
+                batches.add(new Kept(segment, batch));
+            }
+        }
+        next = OptionalLong.of(Math.max(next.orElse(segment.next()), segment.next()));
+    }
+
+    /**
+     * Whether no batch is missing between what was read and this segment: one that has no valid batch also says where
+     * it begins.
+     */
+    boolean isFollowedBy(SegmentReader segment) {
+        return next.isEmpty() || segment.first() <= next.getAsLong();
+    }
+
+    void noteSegment(LogFileName segment) {
+        lastSegment = Math.max(lastSegment, segment.segment());
+        lastGeneration = Math.max(lastGeneration, segment.generation());
+    }
+
+    boolean isEmpty() {
+        return batches.isEmpty();
+    }
+
+    long lastSegment() {
+        return lastSegment;
+    }
+
+    long lastBatch() {
+        return batches.get(batches.size() - 1).batch().number();
+    }
+
+    ByteBuffer lastBatchBytes() {
+        Kept last = batches.get(batches.size() - 1);
+        return last.segment().bytesOf(last.batch());
+    }
+}

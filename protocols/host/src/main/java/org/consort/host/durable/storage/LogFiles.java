@@ -1,0 +1,226 @@
+package org.consort.host.durable.storage;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.consort.host.base.runtime.Disk;
+
+/**
+ * Reads the log that a node's earlier processes left on disk. It drops what was never reported as stable, and refuses a damaged log. It
+ * changes nothing on disk, except for files that no recovery could ever need.
+ */
+public final class LogFiles {
+
+    /** The backup from which a node without a log founds its group. */
+    public static final String BACKUP = "backup";
+
+    /** The state of a group in memory, from when its node is suspended until it is a member again. */
+    public static final String RETAINED = "retained";
+
+    /** An empty file that is there if the group was forced to continue with another node's log. */
+    public static final String ABANDONED = "abandoned";
+
+    /** Prefix of the names of files that are no longer part of a log. */
+    public static final String ASIDE = "aside-";
+
+    /** An empty file that is there as long as there has to be a snapshot. */
+    private static final String MARK = "has-log";
+
+    private static final int SEGMENT_LIMIT_BYTES = Integer.MAX_VALUE - 64;
+
+    private final Disk disk;
+    private final List<String> names;
+
+    private LogFiles(Disk disk) throws IOException {
+        this.disk = disk;
+        this.names = disk.names();
+    }
+
+    /**
+     * The newest epoch log. Its snapshot replaces all earlier ones. Empty if there is nothing to recover.
+     *
+     * @throws CorruptLogException if something that was stable is missing, or is not what was written
+     * @throws IOException if the disk can't be read
+     */
+    public static Optional<EpochLogFiles> read(Disk disk) throws IOException {
+        return new LogFiles(disk).newest();
+    }
+
+    /** The highest number of an epoch log that has a file here. */
+    public static long lastEpochLog(Disk disk) throws IOException {
+        long last = 0;
+        for (String name : disk.names()) {
+            last = Math.max(
+                    last, LogFileName.segmentOf(name).map(LogFileName::epochLog).orElse(0L));
+            last = Math.max(
+                    last,
+                    LogFileName.snapshotOf(name).map(LogFileName::epochLog).orElse(0L));
+        }
+        return last;
+    }
+
+    /** Deletes the files of all epoch logs before this one. */
+    public static void dropEpochLogsBefore(Disk disk, long epochLog) throws IOException {
+        drop(disk, file -> file.epochLog() < epochLog);
+    }
+
+    /** Deletes all epoch logs that have a snapshot. A crash in between leaves the newest ones, which are a valid log. */
+    static void dropAll(Disk disk) throws IOException {
+        disk.delete(MARK);
+        disk.forceNames();
+        // Oldest first: a node with only an older log would vote in the next epoch as if it had never been there.
+        SortedSet<Long> numbers = new TreeSet<>();
+        disk.names().forEach(name -> LogFileName.snapshotOf(name).ifPresent(file -> numbers.add(file.epochLog())));
+        for (long number : numbers) {
+            dropEpochLogsBefore(disk, number + 1);
+        }
+    }
+
+    /** Deletes the files of an epoch log's generations before this one. */
+    public static void dropGenerationsBefore(Disk disk, long epochLog, long generation) throws IOException {
+        drop(disk, file -> file.epochLog() == epochLog && file.generation() < generation);
+    }
+
+    /** Marks that a log exists. From now on, missing snapshots indicate corruption. */
+    static void mark(Disk disk) throws IOException {
+        touch(disk, MARK);
+    }
+
+    /** Creates an empty file, unless it exists. */
+    public static void touch(Disk disk, String name) throws IOException {
+        if (!disk.names().contains(name)) {
+            disk.create(name).close();
+            disk.forceNames();
+        }
+    }
+
+    /** Copies all files to names that begin with {@link #ASIDE}. The log stays valid. */
+    static void copyAside(Disk disk, String prefix) throws IOException {
+        List<LogFileName> files = disk.names().stream()
+                .flatMap(name -> LogFileName.snapshotOf(name).or(() -> LogFileName.segmentOf(name)).stream())
+                .toList();
+        try {
+            for (LogFileName file : files) {
+                copy(disk, file.text(), prefix + file.unfinished());
+            }
+            for (LogFileName file : files) {
+                disk.rename(prefix + file.unfinished(), prefix + file.text());
+            }
+            disk.forceNames();
+        } catch (IOException e) {
+            for (LogFileName file : files) {
+                disk.delete(prefix + file.unfinished());
+            }
+            throw new IOException("the old log can't be copied to " + prefix + "*: " + e.getMessage(), e);
+        }
+    }
+
+    private static void copy(Disk disk, String from, String to) throws IOException {
+        try (InputStream in = disk.open(from);
+                Disk.Appender out = disk.create(to)) {
+            byte[] buffer = new byte[1 << 16];
+            for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
+                out.write(ByteBuffer.wrap(buffer, 0, length));
+            }
+            out.force();
+        }
+    }
+
+    private interface FileFilter {
+        boolean test(LogFileName file);
+    }
+
+    private static void drop(Disk disk, FileFilter which) throws IOException {
+        // Snapshots first, and durably: a snapshot without its log would look like damage.
+        boolean any = false;
+        for (String name : disk.names()) {
+            if (LogFileName.snapshotOf(name).filter(which::test).isPresent()) {
+                disk.delete(name);
+                any = true;
+            }
+        }
+        if (any) {
+            disk.forceNames();
+        }
+        for (String name : disk.names()) {
+            if (LogFileName.segmentOf(name).filter(which::test).isPresent()) {
+                disk.delete(name);
+            }
+        }
+    }
+
+    private Optional<EpochLogFiles> newest() throws IOException {
+        for (String name : names) {
+            if (LogFileName.isUnfinished(name)) {
+                disk.delete(name);
+            }
+        }
+        Optional<LogFileName> newest = names.stream()
+                .flatMap(name -> LogFileName.snapshotOf(name).stream())
+                .max(Comparator.comparingLong(LogFileName::epochLog).thenComparingLong(LogFileName::generation));
+        if (newest.isEmpty() && names.contains(MARK)) {
+            throw new CorruptLogException(disk, "the snapshot is missing, so the log can't be read");
+        }
+        return newest.isEmpty() ? Optional.empty() : Optional.of(epochLog(newest.get()));
+    }
+
+    private EpochLogFiles epochLog(LogFileName snapshot) throws IOException {
+        TreeMap<Long, LogFileName> files = new TreeMap<>();
+        EpochLogFiles epochLog = new EpochLogFiles(snapshot);
+        for (String name : names) {
+            Optional<LogFileName> file = LogFileName.segmentOf(name).filter(f -> f.epochLog() == snapshot.epochLog());
+            file.ifPresent(epochLog::noteSegment);
+            file.filter(f -> f.generation() >= snapshot.generation()).ifPresent(f -> files.put(f.segment(), f));
+        }
+        List<LogFileName> order = List.copyOf(files.values());
+        for (LogFileName file : order) {
+            take(file, epochLog);
+        }
+        if (epochLog.isEmpty() || order.get(0).generation() != snapshot.generation()) {
+            throw new CorruptLogException(disk, snapshot.text(), 0, "the log that belongs to this snapshot is missing");
+        }
+        return epochLog;
+    }
+
+    /** A batch that is in two segments is the same in both: the first was not known to be stable when the second was begun. */
+    private void take(LogFileName name, EpochLogFiles epochLog) throws IOException {
+        SegmentReader segment = SegmentReader.read(name, content(name));
+        if (!segment.hasBegun()) {
+            // The creation of this segment failed: what it would hold is in the next one, or was never reported as
+            // stable.
+            refuseUnless(!segment.hasLaterBatch(), name, segment, "the segment's header is invalid");
+            return;
+        }
+        refuseUnless(
+                epochLog.isFollowedBy(segment),
+                name,
+                segment,
+                "it begins with batch " + segment.first() + ", and the earlier batches are missing or invalid");
+        refuseUnless(
+                segment.isWhole() || !segment.hasLaterBatch(),
+                name,
+                segment,
+                "batch " + segment.next() + " is invalid, although later batches were written");
+        epochLog.addBatches(segment);
+        epochLog.segments.add(name);
+    }
+
+    private void refuseUnless(boolean fine, LogFileName name, SegmentReader segment, String what)
+            throws CorruptLogException {
+        if (!fine) {
+            throw new CorruptLogException(disk, name.text(), segment.validBytes(), what);
+        }
+    }
+
+    private byte[] content(LogFileName name) throws IOException {
+        try (InputStream in = disk.open(name.text())) {
+            return in.readNBytes(SEGMENT_LIMIT_BYTES);
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package org.consort.host.durable.storage;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.consort.host.base.runtime.Disk;
+import org.consort.spi.protocol.Block;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Saves the entries that a leader overwrites in this node's log, like MongoDB's rollback files. None of them was acknowledged, unless another disk has lost
+ * data, and this node can't tell. A file has a line for each entry, followed by its payload and a line break.
+ */
+final class OverwrittenEntries {
+    static final int FILE_LIMIT = 100;
+
+    private static final Logger LOG = LoggerFactory.getLogger(OverwrittenEntries.class);
+    private static final String PREFIX = "overwritten-";
+
+    private record Unsaved(Block block, long firstIndex, EntryFormatter formatter) {}
+
+    private final Queue<Unsaved> unsaved = new ConcurrentLinkedQueue<>();
+
+    /** Copies an atomic block. Group's thread. */
+    void add(Block block, long firstIndex, EntryFormatter formatter) {
+        unsaved.add(new Unsaved(block.copy(), firstIndex, formatter));
+    }
+
+    /** Writes the blocks that were added to a new file, and deletes the oldest files. After a failure, the next call writes them again. Storage executor. */
+    void save(Disk disk) throws IOException {
+        if (unsaved.isEmpty()) {
+            return;
+        }
+        List<Unsaved> blocks = List.copyOf(unsaved);
+        List<String> files = disk.names().stream()
+                .filter(name -> name.matches(PREFIX + "[0-9]{9}"))
+                .toList();
+        long last =
+                files.isEmpty() ? 0 : Long.parseLong(files.get(files.size() - 1).substring(PREFIX.length()));
+        String name = PREFIX + String.valueOf(1_000_000_001 + last).substring(1);
+        try (Disk.Appender file = disk.create(name)) {
+            for (Unsaved each : blocks) {
+                file.write(format(each));
+            }
+            file.force();
+            disk.forceNames();
+        } catch (IOException e) {
+            disk.delete(name);
+            throw e;
+        }
+        blocks.forEach(saved -> unsaved.remove());
+        LOG.info(
+                "log=overwritten dir={} file={} index={}",
+                disk.where(),
+                name,
+                blocks.get(0).firstIndex());
+        for (int i = 0; i <= files.size() - FILE_LIMIT; i++) {
+            disk.delete(files.get(i));
+        }
+    }
+
+    private static ByteBuffer format(Unsaved entries) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        entries.formatter().format(entries.block(), entries.firstIndex(), (line, payload) -> {
+            byte[] bytes = new byte[payload.remaining()];
+            payload.get(bytes);
+            out.writeBytes((line + "\n").getBytes(StandardCharsets.UTF_8));
+            out.writeBytes(bytes);
+            out.write('\n');
+        });
+        return ByteBuffer.wrap(out.toByteArray());
+    }
+}

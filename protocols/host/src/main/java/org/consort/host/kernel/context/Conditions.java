@@ -1,0 +1,88 @@
+package org.consort.host.kernel.context;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.consort.Group.Condition;
+import org.consort.Group.Condition.Kind;
+
+/** The conditions that the parts of one member have raised. They end with the member. Group's thread. */
+public final class Conditions {
+    /** For how long something that is normal for a moment must last to be reported. */
+    private static final long LASTING_NANOS = 2_000_000_000L;
+
+    private final List<Source> sources = new ArrayList<>();
+    private final LongSupplier clock;
+    private final Consumer<List<Condition>> onChange;
+
+    /** @param onChange receives all raised conditions, the most urgent one first */
+    Conditions(LongSupplier clock, Consumer<List<Condition>> onChange) {
+        this.clock = clock;
+        this.onChange = onChange;
+    }
+
+    /** Creates a condition that is not raised yet. Several parts may have one of the same kind. */
+    public Source source(Kind kind) {
+        Source source = new Source(kind);
+        sources.add(source);
+        sources.sort(Comparator.comparing(each -> each.kind));
+        return source;
+    }
+
+    /** The message of the first raised condition of this kind; empty if there is none. */
+    public String message(Kind kind) {
+        return raised().stream()
+                .filter(condition -> condition.kind() == kind)
+                .map(Condition::message)
+                .findFirst()
+                .orElse("");
+    }
+
+    private List<Condition> raised() {
+        return sources.stream()
+                .filter(Source::isRaised)
+                .map(source -> new Condition(source.kind, source.message))
+                .toList();
+    }
+
+    /** One part's condition of one kind. */
+    public final class Source {
+        private final Kind kind;
+        private String message = "";
+        private long dueNanos = Long.MAX_VALUE;
+
+        private Source(Kind kind) {
+            this.kind = kind;
+        }
+
+        /** Raises the condition, or clears it if the message is empty. */
+        public void set(String why) {
+            if (!why.equals(message)) {
+                message = why;
+                onChange.accept(raised());
+            }
+        }
+
+        /** Like {@link #set}, but raises the condition only when all calls of the last two seconds had a message. Call it at every tick. */
+        public void setIfLasting(String why) {
+            long nowNanos = clock.getAsLong();
+            dueNanos = why.isEmpty() ? Long.MAX_VALUE : Math.min(dueNanos, nowNanos + LASTING_NANOS);
+            set(nowNanos < dueNanos ? "" : why);
+        }
+
+        public void clear() {
+            set("");
+        }
+
+        public boolean isRaised() {
+            return !message.isEmpty();
+        }
+
+        /** Empty unless the condition is raised. */
+        public String message() {
+            return message;
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package org.consort.host.kernel.context;
+
+import java.util.List;
+import java.util.Map;
+import org.consort.GroupSettings;
+import org.consort.MemberId;
+import org.consort.host.base.metrics.GroupCounters;
+import org.consort.host.base.runtime.Callbacks;
+import org.consort.host.base.runtime.Disk;
+import org.consort.host.base.runtime.Environment;
+import org.consort.host.base.runtime.Environment.TaskExecutor;
+import org.consort.host.base.security.GroupSecurity;
+import org.consort.host.base.wire.ModuleVersion;
+import org.consort.host.kernel.modules.GroupModules;
+import org.consort.spi.transport.ChannelRequest;
+
+/**
+ * The context that all incarnations of this node's member of a group share.
+ *
+ * @param status the group as users see it
+ * @param notes what each incarnation passes on to the next
+ * @param exclusions how often this node was excluded. Sponsors count that too, but can't always tell an exclusion from
+ *     a voluntary leave
+ * @param settings the host's own settings, checked
+ * @param requestedSettings the settings as the user gave them, with those of protocols and models
+ * @param environment threads, clocks and randomness
+ * @param modules protocols, models and transports
+ * @param executors threads of this group
+ * @param disk the group's files at this node
+ * @param counters across incarnations
+ * @param properties the node's description of itself
+ * @param security what protects the group's links
+ * @param memory the group's part of the node's memory budget
+ */
+public record GroupContext(
+        GroupStatus status,
+        RecoveryNotes notes,
+        RejoinBackoff exclusions,
+        HostSettings settings,
+        GroupSettings requestedSettings,
+        Environment environment,
+        GroupModules modules,
+        GroupExecutors executors,
+        Disk disk,
+        GroupCounters counters,
+        Map<String, String> properties,
+        GroupSecurity security,
+        NodeMemory.GroupMemory memory) {
+
+    private static final int FRAME_LIMIT_BYTES = 1 << 20;
+
+    /** How a member with this identity opens its channels. */
+    public ChannelRequest channelRequest(MemberId self) {
+        return new ChannelRequest(
+                requestedSettings.name(),
+                self,
+                FRAME_LIMIT_BYTES,
+                settings.timing().heartbeatNanos());
+    }
+
+    /** Names and wire versions of the protocols here. */
+    public List<String> protocolVersions() {
+        return modules.protocolTypes().stream()
+                .flatMap(type -> modules.protocol(type).stream())
+                .map(factory -> new ModuleVersion(factory.type(), factory.wire()).toString())
+                .toList();
+    }
+
+    /** Whether this protocol has failed, and is gone or can't even read its log. */
+    public boolean isLogUnreadable(String protocol) {
+        return status.failureOf(protocol)
+                .filter(failure -> failure.isLogUnreadable() || modules.isAway(protocol))
+                .isPresent();
+    }
+
+    /** The network path on which this node would found the group: its transport, at its security level. */
+    public String path() {
+        return security.configured(requestedSettings.transport());
+    }
+
+    /** Adds the statistics of the counters and callbacks, by name. */
+    public void describe(Map<String, String> into) {
+        status.describe(into);
+        counters.describe(into);
+        memory.describe(into);
+        into.put("suspicion.timeout.ms", String.valueOf(settings.timing().suspicionNanos() / 1_000_000));
+        into.put("callbacks.queued", String.valueOf(executors.callbacks().queued()));
+        into.put("callbacks.bytes", String.valueOf(executors.callbacks().queuedBytes()));
+        into.put("callbacks.done", String.valueOf(executors.callbacks().done()));
+    }
+
+    /**
+     * The executors of one group, in addition to its own thread.
+     *
+     * @param transfer writes and reads whole states, which takes long
+     * @param records writes the entries that joiners still need
+     */
+    public record GroupExecutors(
+            Callbacks callbacks,
+            TaskExecutor transfer,
+            TaskExecutor records,
+            TaskExecutor workers,
+            TaskExecutor storage) {
+        public void close() {
+            callbacks.close();
+            transfer.close();
+            records.close();
+            workers.close();
+            storage.close();
+        }
+    }
+}

@@ -1,0 +1,383 @@
+package org.consort.host.kernel.context;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.consort.Group;
+import org.consort.Group.Condition;
+import org.consort.Group.State;
+import org.consort.MemberId;
+import org.consort.ProtocolStack;
+import org.consort.VersionLevel;
+import org.consort.View;
+import org.consort.VoterId;
+import org.consort.host.base.metrics.BlockedClock;
+import org.consort.host.base.metrics.FlightRecorder;
+import org.consort.host.base.metrics.GroupCounters;
+import org.consort.host.base.network.MemberExecutor;
+import org.consort.host.base.runtime.Callbacks;
+import org.consort.host.base.runtime.Listeners;
+import org.consort.host.base.security.GroupSecurity;
+import org.consort.host.base.security.SecurityLevel;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What users see of a group at this node, across the incarnations of its member: identity, state, view and stack. Reports each change to
+ * the users' listeners. The group's thread changes it, and any thread may read it.
+ */
+public final class GroupStatus {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupStatus.class);
+    /** A node is refused briefly while it tries its security levels, or while the group still counts its last incarnation. */
+    private static final long FIRST_WARNING_NANOS = 5_000_000_000L;
+
+    private static final long WARNING_PAUSE_NANOS = 60_000_000_000L;
+
+    /**
+     * These values change together.
+     *
+     * @param unavailable why the state is not {@link State#ACTIVE}
+     * @param raised by the parts of the member
+     */
+    private record Status(State state, List<Condition> unavailable, List<Condition> raised) {
+        List<Condition> conditions() {
+            return Stream.concat(unavailable.stream(), raised.stream()).toList();
+        }
+
+        String why() {
+            List<Condition> first = unavailable.isEmpty() ? raised : unavailable;
+            return first.isEmpty() ? "" : first.get(0).message();
+        }
+    }
+
+    /**
+     * A protocol of this type has ended this node's member, with an exception or a hang.
+     *
+     * @param isLogUnreadable whether it did so although it only had to read its log
+     */
+    public record ProtocolFailure(String type, String message, boolean isLogUnreadable) {}
+
+    private final String name;
+    private final Callbacks callbacks;
+    private final GroupCounters counters;
+    private final Listeners listeners = new Listeners();
+    private final Map<String, ProtocolFailure> failures = new ConcurrentHashMap<>();
+    private final BlockedClock blocked;
+    private final CompletableFuture<View> joined;
+    private volatile Status status = new Status(
+            State.JOINING,
+            List.of(new Condition(Condition.Kind.UNAVAILABLE, "the node has just started looking for the group")),
+            List.of());
+    private volatile MemberId self;
+    private volatile @Nullable MemberExecutor member;
+    private volatile @Nullable View view;
+    private volatile long epoch;
+    private volatile Optional<MemberId> leader = Optional.empty();
+    private volatile List<VoterId> voters = List.of();
+    private volatile List<VersionLevel> versions = List.of();
+    private volatile ProtocolStack stack;
+    private volatile Optional<ProtocolStack> previousProtocol = Optional.empty();
+    private volatile Optional<ProtocolFailure> protocolFailure = Optional.empty();
+    private volatile String transport;
+    private volatile List<Path> rescueFiles = List.of();
+    private volatile Optional<Condition> rescueFailure = Optional.empty();
+    private volatile Map<String, String> protocolStatistics = Map.of();
+    private volatile OptionalLong warningDueNanos = OptionalLong.empty();
+
+    /** @param stack with which this node would found the group */
+    public GroupStatus(String name, MemberId self, ProtocolStack stack, Callbacks callbacks, GroupCounters counters) {
+        this.name = name;
+        this.self = self;
+        this.stack = stack;
+        this.transport = stack.transport();
+        this.callbacks = callbacks;
+        this.counters = counters;
+        this.blocked = new BlockedClock(name);
+        this.joined = callbacks.future();
+    }
+
+    public MemberId self() {
+        return self;
+    }
+
+    public State state() {
+        return status.state();
+    }
+
+    public String stateDetail() {
+        String why = status.why();
+        return why.isEmpty() ? rescueFailure.map(Condition::message).orElse("") : why;
+    }
+
+    /** The last view that was installed; empty before the first one. */
+    public Optional<View> view() {
+        return Optional.ofNullable(view);
+    }
+
+    /** Whether this node has been in the view, now or before. */
+    public boolean hasJoined() {
+        return view != null;
+    }
+
+    public long epoch() {
+        return epoch;
+    }
+
+    /** See {@link Group#status}. */
+    public Group.Status snapshot(boolean hasLastCopy, Duration suspicionTimeout, Duration threadSilence) {
+        Status now = status;
+        return new Group.Status(
+                now.state(),
+                view(),
+                leader.filter(known -> now.state() == State.ACTIVE),
+                voters,
+                versions,
+                Stream.concat(now.conditions().stream(), rescueFailure.stream())
+                        .sorted(Comparator.comparing(Condition::kind))
+                        .toList(),
+                hasLastCopy,
+                rescueFiles,
+                suspicionTimeout,
+                threadSilence);
+    }
+
+    public void leader(Optional<MemberId> now) {
+        leader = now;
+    }
+
+    public void voters(List<VoterId> now) {
+        voters = now;
+    }
+
+    public List<VersionLevel> versions() {
+        return versions;
+    }
+
+    public void versions(List<VersionLevel> now) {
+        versions = now;
+    }
+
+    /** The stack as users name it. */
+    public ProtocolStack stack() {
+        return GroupSecurity.outer(stack);
+    }
+
+    /** Completes when this node is in the view for the first time. */
+    public CompletableFuture<View> joined() {
+        return joined;
+    }
+
+    /** The next member has this identity. */
+    public void reincarnate(MemberId next) {
+        self = next;
+    }
+
+    /** A member has started on this executor. */
+    public void started(MemberExecutor executor) {
+        member = executor;
+    }
+
+    /** The member has ended. */
+    public void ended(long nowNanos) {
+        blocked.setBlocked(false, "", nowNanos);
+        member = null;
+        status = new Status(status.state(), status.unavailable(), List.of());
+    }
+
+    /** The member is in its first view. */
+    public void entered(View first, ProtocolStack on, long inEpoch, Map<String, String> ofProtocol) {
+        if (!on.protocol().equals(stack.protocol())) {
+            // This node has missed a change, so it does not know what ran before.
+            previousProtocol = Optional.empty();
+        }
+        epoch = inEpoch;
+        stack = on;
+        failures.remove(on.protocol());
+        view = first;
+        protocolFailure = Optional.empty();
+        status = new Status(State.ACTIVE, List.of(), status.raised());
+        String why = status.why();
+        warningDueNanos = OptionalLong.empty();
+        statistics(ofProtocol);
+        FlightRecorder.view(name, first);
+        callbacks.execute(() -> {
+            listeners.view(first);
+            listeners.state(State.ACTIVE, why);
+            joined.complete(first);
+        });
+    }
+
+    /** Another epoch has begun. */
+    public void stackChanged(ProtocolStack on, long begun, Map<String, String> ofProtocol) {
+        if (!on.protocol().equals(stack.protocol())) {
+            previousProtocol = Optional.of(stack);
+        }
+        stack = on;
+        failures.remove(on.protocol());
+        epoch = begun;
+        statistics(ofProtocol);
+        ProtocolStack shown = GroupSecurity.outer(on);
+        callbacks.execute(() -> listeners.each(l -> l.onStack(shown, begun)));
+    }
+
+    /** The last stack with another protocol than this one that has run at this node. */
+    public Optional<ProtocolStack> stackBefore(String protocol) {
+        return hasJoined() && !stack.protocol().equals(protocol)
+                ? Optional.of(stack)
+                : previousProtocol.filter(previous -> !previous.protocol().equals(protocol));
+    }
+
+    /** The failure is part of the status until this node is a member again. */
+    public void protocolFailed(ProtocolFailure failure) {
+        protocolFailure = Optional.of(failure);
+        failures.put(failure.type(), failure);
+    }
+
+    /** The last failure of this protocol, unless it has run or was updated since. */
+    public Optional<ProtocolFailure> failureOf(String protocol) {
+        return Optional.ofNullable(failures.get(protocol));
+    }
+
+    /** Another version of this protocol is installed. Returns true if the one before had failed. Any thread. */
+    public boolean forgetFailure(String protocol) {
+        return failures.remove(protocol) != null;
+    }
+
+    /** Name of the transport that the group runs on, or on which this node looks for it. */
+    public String transport() {
+        return transport;
+    }
+
+    /** The next incarnation looks for the group on this transport. */
+    public void setTransport(String other) {
+        if (!transport.equals(other)) {
+            LOG.info("group={} transport={} previous={}", name, other, transport);
+        }
+        transport = other;
+    }
+
+    /** The members of the view are reached over another transport from now on. */
+    public void moved(View same, String over) {
+        setTransport(over);
+        view = same;
+    }
+
+    public void installed(View next) {
+        view = next;
+        FlightRecorder.view(name, next);
+        callbacks.execute(() -> listeners.view(next));
+    }
+
+    /** This node is in this state, for this reason. The reason is empty if the state is {@link State#ACTIVE}. */
+    public void state(State state, String why) {
+        String failure = protocolFailure.map(ProtocolFailure::message).orElse("");
+        List<Condition> unavailable = Stream.of(
+                        new Condition(Condition.Kind.UNAVAILABLE, failure.isEmpty() ? why : failure + "; " + why),
+                        new Condition(Condition.Kind.PROTOCOL_FAILED, failure))
+                .filter(condition -> !condition.message().isEmpty())
+                .toList();
+        state(new Status(state, unavailable, status.raised()));
+    }
+
+    /** See {@link Conditions}. */
+    void raised(List<Condition> conditions) {
+        state(new Status(status.state(), status.unavailable(), conditions));
+    }
+
+    private void state(Status next) {
+        State state = next.state();
+        String why = next.why();
+        State before = status.state();
+        if (before == State.LEFT) {
+            return;
+        }
+        boolean same = before == state && status.why().equals(why);
+        status = next;
+        MemberExecutor clock = member;
+        if (clock != null) {
+            blocked.setBlocked(state == State.BLOCKED, why, clock.nowNanos());
+        }
+        if (before != state || state == State.ACTIVE && !same) {
+            callbacks.execute(() -> listeners.state(state, why));
+        }
+        if (!same && state == State.JOINING) {
+            LOG.info("group={} member={} state=joining why=\"{}\"", name, self, why);
+        }
+    }
+
+    /** A round of the search has failed for a reason that needs an operator. Logs a warning if that persists, once a minute. */
+    public void misconfigured(String why, long nowNanos) {
+        if (warningDueNanos.isEmpty()) {
+            warningDueNanos = OptionalLong.of(nowNanos + FIRST_WARNING_NANOS);
+        } else if (nowNanos >= warningDueNanos.getAsLong()) {
+            warningDueNanos = OptionalLong.of(nowNanos + WARNING_PAUSE_NANOS);
+            LOG.warn("CONSORT-H112 group={} member={} can't join the group: {}", name, self, why);
+        }
+    }
+
+    /** The group's rescue files that are in the data directory now. Any thread. */
+    public void rescueFiles(List<Path> present) {
+        rescueFiles = present;
+    }
+
+    /** Why a rescue file can't be written; empty if none is waiting. Any thread. */
+    public void rescueFails(Optional<String> why) {
+        rescueFailure = why.map(text -> new Condition(Condition.Kind.DISK_FAILING, text));
+    }
+
+    public void diverged(Path file, long index) {
+        LOG.warn(
+                "CONSORT-H204 group={} this node's state up to index {} is saved in {}, because the group may lack some of it",
+                name,
+                index,
+                file);
+        callbacks.execute(() -> listeners.each(l -> l.onDivergence(file, index)));
+    }
+
+    public void suspected(MemberId member, boolean suspected, String why) {
+        callbacks.execute(() -> listeners.each(l -> l.onSuspicion(member, suspected, why)));
+    }
+
+    /** The protocol's statistics: reported when it begins, and about once a second. */
+    public void statistics(Map<String, String> ofProtocol) {
+        counters.leader(ofProtocol.getOrDefault(stack.protocol() + ".leader", "none"));
+        protocolStatistics = ofProtocol;
+    }
+
+    public Listeners listeners() {
+        return listeners;
+    }
+
+    private long missingVoters() {
+        return voters.stream()
+                .filter(voter -> view().flatMap(voter::memberOf).isEmpty())
+                .count();
+    }
+
+    /** Adds the statistics of the protocol and of this status, by name. */
+    public void describe(Map<String, String> into) {
+        into.putAll(protocolStatistics);
+        MemberExecutor clock = member;
+        if (clock != null) {
+            into.put("blocked.ms", String.valueOf(blocked.millis(clock.nowNanos())));
+        }
+        into.put("state", state().name().toLowerCase(Locale.ROOT));
+        into.put("epoch", String.valueOf(epoch));
+        into.put("stack", stack().toString());
+        into.put("view.number", String.valueOf(view().map(View::number).orElse(0L)));
+        into.put("view.members", String.valueOf(view().map(View::size).orElse(0)));
+        into.put("rescue.files", String.valueOf(rescueFiles.size()));
+        into.put("voters.missing", String.valueOf(missingVoters()));
+        into.put("transport", SecurityLevel.transport(transport));
+        into.put("security", SecurityLevel.security(transport));
+    }
+}

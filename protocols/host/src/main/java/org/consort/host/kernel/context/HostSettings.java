@@ -1,0 +1,301 @@
+package org.consort.host.kernel.context;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.consort.GroupSettings;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.host.base.security.SecuritySettings;
+import org.consort.spi.MemoryShare;
+import org.consort.spi.Settings;
+
+/**
+ * The host's own settings of one group, checked. {@code docs/reference/configuration.md} explains each.
+ *
+ * @param timing times, in nanoseconds
+ * @param bounds sizes, in bytes
+ * @param policy who may form the next view, for a founder
+ * @param staticMembers the configured set of {@link View.Policy#STATIC}
+ * @param found when this node may found the group
+ * @param foundQuorum how many nodes must have met before one founds the group, where seeds are looked up; else 0
+ * @param abstractions names of the group's models; empty for all that are installed
+ * @param directInline whether direct messages are delivered on the group's thread
+ * @param security what protects the group's links
+ */
+public record HostSettings(
+        Timing timing,
+        Bounds bounds,
+        View.Policy policy,
+        List<String> staticMembers,
+        Found found,
+        int foundQuorum,
+        List<String> abstractions,
+        boolean directInline,
+        SecuritySettings security) {
+
+    /** The smallest {@code transfer.window.bytes}. */
+    public static final long MIN_WINDOW_BYTES = 1L << 19;
+    /** The largest {@code transfer.window.bytes}. */
+    public static final long MAX_WINDOW_BYTES = 1L << 28;
+
+    private static final long MAX_BACKOFF_FACTOR = 30;
+    private static final long MILLI = 1_000_000L;
+    private static final long KIB = 1L << 10;
+    private static final long MIB = 1L << 20;
+
+    private static final List<String> KNOWN = List.of(
+            "suspicion.timeout.ms",
+            "response.timeout.ms",
+            "heartbeat.ms",
+            "pause.limit.ms",
+            "join.retry.ms",
+            "damping.ms",
+            "leave.grace.ms",
+            "leave.timeout.ms",
+            "replace.limit.ms",
+            "read.timeout.ms",
+            "callback.stall.ms",
+            "inbox.limit.bytes",
+            "message.limit.bytes",
+            "callback.limit.bytes",
+            "transfer.tail.limit.bytes",
+            "transfer.window.bytes",
+            "transfer.throttle.min.bytes",
+            "recent.log.limit.bytes",
+            "storage.log.bytes",
+            "storage.segment.bytes",
+            "policy",
+            "static.members",
+            "found",
+            "found.delay.ms",
+            "found.quorum",
+            "abstractions",
+            "direct.inline",
+            "workers");
+
+    /** When a node may found a group. */
+    public enum Found {
+        /** If it is its own first seed, or has no seeds, and no other seed may have the group. */
+        AUTO,
+        /** Whenever no seed leads to the group, even if one is silent. */
+        ALWAYS,
+        /** Never. */
+        NEVER
+    }
+
+    /** Times, in nanoseconds. */
+    public record Timing(
+            long suspicionNanos,
+            long responseNanos,
+            long heartbeatNanos,
+            long pauseLimitNanos,
+            long joinRetryNanos,
+            long foundDelayNanos,
+            long backoffNanos,
+            long leaveGraceNanos,
+            long leaveNanos,
+            long readNanos,
+            long callbackStallNanos,
+            long replaceNanos) {
+
+        /**
+         * The longest time between two ticks of an idle member. Leases rely on a heartbeat in each quarter of the suspicion timeout. And it takes two
+         * ticks to miss the first seed, which has to be dialled before a new process there founds a second group. Statistics
+         * and reports of stalls need two ticks per second.
+         */
+        public long idleLimitNanos() {
+            return Math.min(
+                    Math.min(500 * MILLI, suspicionNanos / 5),
+                    foundDelayNanos > 0 ? foundDelayNanos * 2 / 5 : Long.MAX_VALUE);
+        }
+    }
+
+    /** A limit that follows a share of the memory budget, within a range. A setting narrows the range to one value. */
+    public record Limit(MemoryShare share, long minBytes, long maxBytes) {
+
+        /** The limit at this moment. */
+        public long bytes(NodeMemory.GroupMemory memory) {
+            return Math.max(minBytes, Math.min(maxBytes, share.of(memory.bytes())));
+        }
+
+        private Limit unlessSet(Settings settings, String name, long largestBytes) {
+            long set = settings.number(name, -1, minBytes, largestBytes);
+            return set < 0 ? this : new Limit(share, set, set);
+        }
+    }
+
+    /** Sizes, in bytes, and the number of worker threads. */
+    public record Bounds(
+            Limit submissions,
+            long messageBytes,
+            Limit callbacks,
+            long transferTailBytes,
+            Limit transferWindow,
+            long throttleMinBytes,
+            Limit recentLog,
+            int workers,
+            Limit storageLog,
+            long storageSegmentBytes) {}
+
+    /**
+     * Reads and checks a group's settings.
+     *
+     * @param prefixes protocols and models whose settings may be among them
+     * @throws IllegalArgumentException for an unknown or invalid setting
+     */
+    public static HostSettings of(GroupSettings group, Collection<String> prefixes) {
+        Map<String, String> own = new LinkedHashMap<>();
+        group.settings().forEach((key, value) -> {
+            if (prefixes.stream().noneMatch(prefix -> key.startsWith(prefix + "."))) {
+                own.put(key, value);
+            }
+        });
+        List<String> known = new ArrayList<>(KNOWN);
+        known.addAll(SecuritySettings.KNOWN);
+        prefixes.forEach(prefix -> known.add(prefix + ".*"));
+        Settings settings = new Settings("group " + group.name(), own).allow(known);
+        View.Policy policy = settings.choice("policy", View.Policy.MAJORITY);
+        List<String> members = staticMembers(settings, group, policy);
+        Found found = settings.choice("found", Found.AUTO);
+        return new HostSettings(
+                timing(settings),
+                bounds(settings),
+                policy,
+                members,
+                found,
+                foundQuorum(settings, group, found),
+                Settings.items(settings.text("abstractions", "")),
+                settings.flag("direct.inline", false),
+                SecuritySettings.of(settings));
+    }
+
+    /** A group keeps these names for its whole life, so a mistake must be caught before the group is founded. */
+    private static List<String> staticMembers(Settings settings, GroupSettings group, View.Policy policy) {
+        List<String> names = Settings.items(settings.text("static.members", ""));
+        if ((policy == View.Policy.STATIC) == names.isEmpty()) {
+            throw new IllegalArgumentException("group " + group.name()
+                    + ": set 'static.members' to the names of the members if and only if 'policy' is 'static'");
+        }
+        String prefix =
+                "group " + group.name() + ": 'static.members' must list different node names, separated by commas: ";
+        for (String name : names) {
+            try {
+                var unused = new MemberId(name, 0);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(prefix + e.getMessage(), e);
+            }
+            if (names.indexOf(name) != names.lastIndexOf(name)) {
+                throw new IllegalArgumentException(prefix + "'" + name + "' is listed twice");
+            }
+        }
+        return names;
+    }
+
+    /**
+     * A warning if this node is configured with a policy that the group does not have; otherwise empty. A node with the default policy accepts any.
+     */
+    public String policyWarning(View view) {
+        if (policy == View.Policy.MAJORITY
+                || policy == view.policy() && Set.copyOf(staticMembers).equals(Set.copyOf(view.quorumOf()))) {
+            return "";
+        }
+        return "this node is configured with " + describe(policy, staticMembers) + ", but the group was founded with "
+                + describe(view.policy(), view.quorumOf())
+                + ", and that can't be changed. Configure this node like the group, or see \"Policies\" in docs/reference/configuration.md";
+    }
+
+    private static String describe(View.Policy policy, List<String> names) {
+        return "'policy = " + policy.name().toLowerCase(Locale.ROOT).replace('_', '-') + "'"
+                + (names.isEmpty() ? "" : " and 'static.members = " + String.join(", ", names) + "'");
+    }
+
+    private static int foundQuorum(Settings settings, GroupSettings group, Found found) {
+        int quorum = (int) settings.number("found.quorum", 0, 0, 256);
+        Optional<String> fault = SeedSources.syntaxError(group.seeds());
+        boolean needed = SeedSources.looksUp(group.seeds()) && found == Found.AUTO;
+        if (fault.isPresent()) {
+            throw new IllegalArgumentException("group " + group.name() + ": " + fault.get());
+        }
+        if (needed && quorum == 0) {
+            throw new IllegalArgumentException("group " + group.name()
+                    + ": with seeds that are looked up, there is no first seed to found the group; set"
+                    + " 'found.quorum' to the number of nodes that must meet before one of them founds it: more"
+                    + " than half of all nodes that may start at the same time");
+        }
+        if (quorum > 0 && !needed) {
+            throw new IllegalArgumentException("group " + group.name()
+                    + ": 'found.quorum' applies only to seeds that are looked up (dns:HOST:PORT, file:/PATH),"
+                    + " with found=auto; otherwise the first seed founds the group. Remove the setting");
+        }
+        return quorum;
+    }
+
+    /** Delays a node that is excluded or ejected repeatedly. */
+    public RejoinBackoff rejoinBackoff() {
+        return new RejoinBackoff(timing.backoffNanos(), MAX_BACKOFF_FACTOR * timing.backoffNanos());
+    }
+
+    /** How long a module may be missing while its bundle is updated; 0 if the node is to leave its groups immediately. */
+    public long replaceNanos() {
+        return timing.replaceNanos();
+    }
+
+    private static Timing timing(Settings settings) {
+        long suspicion = settings.number("suspicion.timeout.ms", 2_000, 20, 600_000);
+        long heartbeat = settings.number("heartbeat.ms", Math.min(200, Math.max(5, suspicion / 4)), 1, 60_000);
+        if (2 * heartbeat > suspicion) {
+            throw new IllegalArgumentException(
+                    "heartbeat.ms=" + heartbeat + " is more than half of suspicion.timeout.ms=" + suspicion
+                            + ": a single lost heartbeat would make a member suspected; lower heartbeat.ms or"
+                            + " raise the timeout");
+        }
+        return new Timing(
+                suspicion * MILLI,
+                responseMillis(settings, suspicion) * MILLI,
+                heartbeat * MILLI,
+                settings.number("pause.limit.ms", 60_000, 0, 3_600_000) * MILLI,
+                settings.number("join.retry.ms", 200, 5, 60_000) * MILLI,
+                settings.number("found.delay.ms", 1_000, 0, 600_000) * MILLI,
+                settings.number("damping.ms", 1_000, 0, 60_000) * MILLI,
+                settings.number("leave.grace.ms", 5_000, 0, 600_000) * MILLI,
+                settings.number("leave.timeout.ms", 4_000, 10, 600_000) * MILLI,
+                settings.number("read.timeout.ms", 5_000, 10, 3_600_000) * MILLI,
+                settings.number("callback.stall.ms", 30_000, 100, 3_600_000) * MILLI,
+                settings.number("replace.limit.ms", 10_000, 0, 600_000) * MILLI);
+    }
+
+    /** A higher suspicion timeout implies long pauses, so the default grows with it. */
+    private static long responseMillis(Settings settings, long suspicion) {
+        long usual = Math.max(Math.min(150, suspicion), suspicion * 150 / 2_000);
+        long response = settings.number("response.timeout.ms", usual, 10, 600_000);
+        if (response > suspicion) {
+            throw new IllegalArgumentException("response.timeout.ms=" + response + " is more than suspicion.timeout.ms="
+                    + suspicion + ": a silent member would be excluded before the protocol works around it; lower"
+                    + " response.timeout.ms or raise the suspicion timeout");
+        }
+        return response;
+    }
+
+    private static Bounds bounds(Settings settings) {
+        return new Bounds(
+                new Limit(MemoryShare.OUTGOING, MIB, 8 * MIB).unlessSet(settings, "inbox.limit.bytes", 1024 * MIB),
+                settings.number("message.limit.bytes", 64 * MIB, KIB, 256 * MIB),
+                new Limit(MemoryShare.CALLBACKS, 64 * KIB, 16 * MIB)
+                        .unlessSet(settings, "callback.limit.bytes", 1024 * MIB),
+                settings.number("transfer.tail.limit.bytes", 4096 * MIB, MIB, 1024 * 1024 * MIB),
+                new Limit(MemoryShare.TRANSFER_WINDOW, MIN_WINDOW_BYTES, 16 * MIB)
+                        .unlessSet(settings, "transfer.window.bytes", MAX_WINDOW_BYTES),
+                settings.number("transfer.throttle.min.bytes", 256 * KIB, 16 * KIB, 1024 * 1024 * MIB),
+                new Limit(MemoryShare.RECENT_LOG, 0, 256 * MIB)
+                        .unlessSet(settings, "recent.log.limit.bytes", 65_536 * MIB),
+                (int) settings.number("workers", 4, 1, 256),
+                new Limit(MemoryShare.LOG, 4 * KIB, 64 * MIB).unlessSet(settings, "storage.log.bytes", 65_536 * MIB),
+                settings.number("storage.segment.bytes", 16 * MIB, 4 * KIB, 1024 * MIB));
+    }
+}

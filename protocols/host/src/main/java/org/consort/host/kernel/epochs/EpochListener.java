@@ -1,0 +1,91 @@
+package org.consort.host.kernel.epochs;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.host.base.network.NetworkPath;
+import org.consort.host.kernel.modules.ResolvedStack;
+import org.consort.spi.Frame;
+import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.protocol.Tally;
+import org.consort.spi.protocol.VoterSet;
+import org.consort.spi.transport.Channel;
+
+/** What a member's protocol machines report to it, and ask of it. */
+public interface EpochListener {
+    /** Sends a whole frame. */
+    Channel.Offer send(MemberId to, NetworkPath path, Frame frame);
+
+    /** A block of the current epoch was delivered. */
+    void deliver(Block block, long firstIndex, long epoch);
+
+    /** A view of the current epoch was installed. */
+    void installed(View view);
+
+    /** See {@link ProtocolContext#voters}. */
+    default void votersChanged(VoterSet before, VoterSet now) {}
+
+    /** See {@link ProtocolContext#termBegins}. */
+    default void termBegins(long term) {}
+
+    /** See {@link ProtocolContext#needsSnapshot}. */
+    default void needsSnapshot(MemberId from) {}
+
+    /** See {@link ProtocolContext#overwritten}. */
+    default void overwritten(Block block, long firstIndex) {}
+
+    /** This member was excluded from the group. */
+    void excluded(String why);
+
+    /** See {@link ProtocolContext#stalled}. */
+    void stalled(String why);
+
+    /** See {@link ProtocolContext#collected}. */
+    void collected(Tally tally);
+
+    /** See {@link ProtocolContext#readable}; of the current epoch. */
+    void readable(long token);
+
+    /** See {@link ProtocolContext#includes}. */
+    default void includes(MemberId member) {}
+
+    /** See {@link ProtocolContext#bypassed}. */
+    default void bypassed(List<MemberId> members) {}
+
+    /** See {@link ProtocolContext#leavesOut}. */
+    default boolean leavesOut(Collection<MemberId> members) {
+        return true;
+    }
+
+    /** See {@link ProtocolContext#complain}. */
+    void complain(MemberId peer, String why);
+
+    /** See {@link ProtocolContext#responseTimeoutNanos}. */
+    long responseTimeoutNanos(MemberId peer);
+
+    /** See {@link ProtocolContext#logBudgetBytes}. */
+    long logBudgetBytes();
+
+    /**
+     * The log on disk for a machine that starts, if it stores records.
+     *
+     * @param continues whether the records of the previous epoch are still needed
+     */
+    default Optional<RecordLog> openLog(ResolvedStack stack, Protocol machine, boolean continues) {
+        return Optional.empty();
+    }
+
+    /** See {@link ProtocolContext#wakeUp}. Any thread. */
+    default void wakeUp() {}
+
+    /** See {@link ProtocolContext#createTempDirectory}. Any thread. */
+    default Path createTempDirectory() throws IOException {
+        throw new IOException("this member has no data directory");
+    }
+}

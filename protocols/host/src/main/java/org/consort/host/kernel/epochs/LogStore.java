@@ -1,0 +1,16 @@
+package org.consort.host.kernel.epochs;
+
+/** What the kernel knows of a member's log on disk. Group's thread. */
+public interface LogStore {
+    /** Whether the present epoch keeps its log on disk. */
+    boolean isDurable();
+
+    /** Whether a restart would find the present epoch. True if there is no log. */
+    boolean hasBegun();
+
+    /** Whether the disk fails, or a write is overdue. */
+    boolean isFailing();
+
+    /** Whether a restart could not hold much more of the log in memory. */
+    boolean isLogTooLong();
+}

@@ -1,0 +1,171 @@
+package org.consort.host.kernel.log;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.consort.Delivery;
+import org.consort.GroupListener;
+import org.consort.MemberId;
+import org.consort.Message;
+import org.consort.Outcome;
+import org.consort.Receipt;
+import org.consort.host.base.runtime.Listeners;
+import org.consort.host.base.wire.Entries;
+import org.consort.host.kernel.submission.Submission;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.protocol.Block;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers one block to the application: messages to listeners, outcomes to submitters. It is filled on the group's thread
+ * and runs once on the callback thread. There is one task and one copy per block, however many entries the block has.
+ */
+public final class DeliveryTask implements Runnable {
+
+    private final MemberId sender;
+    private final Delivery level;
+    private final long epoch;
+    private final long firstIndex;
+    private final boolean inLog;
+
+    private List<GroupListener> listeners = List.of();
+    private ByteBuffer copy = StateMachine.NOTHING;
+    private int copiedFrom;
+    private int[] messages = new int[0];
+    private int messageCount;
+    private byte @Nullable [] large;
+    private int largeAt;
+    private boolean largeOnce;
+
+    private @Nullable Submission<?>[] futures = new Submission<?>[0];
+    private @Nullable ByteBuffer[] results = new ByteBuffer[0];
+    private Map<Integer, Receipt> earlier = Map.of();
+
+    public DeliveryTask(MemberId sender, Delivery level, long epoch, long firstIndex) {
+        this.sender = sender;
+        this.level = level;
+        this.epoch = epoch;
+        this.firstIndex = firstIndex;
+        this.inLog = level == Delivery.ATOMIC;
+    }
+
+    /** This member submitted the block: these submissions wait for their outcomes, by position in the block. */
+    public void answers(@Nullable Submission<?>[] waiting) {
+        futures = waiting;
+    }
+
+    /** The model's answer to the entry at this position. */
+    public void result(int position, ByteBuffer result) {
+        if (!result.hasRemaining()) {
+            return;
+        }
+        if (results.length == 0) {
+            results = new ByteBuffer[futures.length];
+        }
+        results[position] = result;
+    }
+
+    /** The message at this position is in the log already, with this receipt. */
+    public void earlier(int position, Receipt receipt) {
+        if (earlier.isEmpty()) {
+            earlier = new HashMap<>();
+        }
+        earlier.put(position, receipt);
+    }
+
+    /** Whether each of its entries has its own index in the log. */
+    public boolean isInLog() {
+        return inLog;
+    }
+
+    /** The entry at this position, which begins at this offset, is a message for listeners. */
+    public void message(Block block, List<GroupListener> to, int position, int offset) {
+        if (listeners.isEmpty()) {
+            listeners = to;
+            byte[] bytes = new byte[block.length()];
+            copiedFrom = block.offset();
+            block.slab().bytes().get(copiedFrom, bytes);
+            copy = ByteBuffer.wrap(bytes);
+            messages = new int[3 * block.entries()];
+        }
+        messages[messageCount++] = position;
+        messages[messageCount++] = offset + Entries.HEADER - copiedFrom;
+        int length = Entries.length(block.slab().bytes(), offset);
+        // A negative length means that an id precedes the message.
+        messages[messageCount++] =
+                Entries.target(block.slab().bytes(), offset) == Entries.ONCE_TARGET ? -length : length;
+    }
+
+    /** The fragment at this position completed a large message; this object owns the array from now on. */
+    public void large(List<GroupListener> to, int position, byte[] message, boolean once) {
+        listeners = to;
+        large = message;
+        largeOnce = once;
+        largeAt = position;
+    }
+
+    /** True if there is nothing to deliver. */
+    public boolean isEmpty() {
+        return listeners.isEmpty() && futures.length == 0;
+    }
+
+    /** Bytes of memory that it holds. */
+    public long heldBytes() {
+        byte[] whole = large;
+        return copy.capacity() + (whole == null ? 0 : whole.length) + 64L * futures.length;
+    }
+
+    @Override
+    public void run() {
+        for (int i = 0; i < messageCount; i += 3) {
+            int length = messages[i + 2];
+            deliverMessage(messages[i], copy.slice(messages[i + 1], Math.abs(length)), length < 0);
+        }
+        byte[] whole = large;
+        if (whole != null) {
+            deliverMessage(largeAt, ByteBuffer.wrap(whole), largeOnce);
+        }
+        for (int i = 0; i < futures.length; i++) {
+            Submission<?> future = futures[i];
+            if (future != null) {
+                Receipt first = earlier.isEmpty() ? null : earlier.get(i);
+                future.acknowledge(first == null ? receipt(i) : first, result(i));
+            }
+        }
+    }
+
+    /** The member failed at this block, so the outcomes of its submissions are unknown. */
+    public void unknown(String why) {
+        for (Submission<?> future : futures) {
+            if (future != null) {
+                future.fail(new Outcome.Unknown<>(why));
+            }
+        }
+    }
+
+    private void deliverMessage(int position, ByteBuffer payload, boolean once) {
+        Optional<String> id = once ? Optional.of(id(payload)) : Optional.empty();
+        Message message = new Message(sender, level, receipt(position), once ? payload.slice() : payload, id);
+        for (int i = 0; i < listeners.size(); i++) {
+            Listeners.call(listeners.get(i), listener -> listener.onMessage(message));
+        }
+    }
+
+    private static String id(ByteBuffer payload) {
+        byte[] id = new byte[payload.get() & 0xff];
+        payload.get(id);
+        return new String(id, StandardCharsets.US_ASCII);
+    }
+
+    private Receipt receipt(int position) {
+        return new Receipt(epoch, inLog ? firstIndex + position : firstIndex);
+    }
+
+    private ByteBuffer result(int position) {
+        ByteBuffer result = position < results.length ? results[position] : null;
+        return result == null ? StateMachine.NOTHING : result.asReadOnlyBuffer();
+    }
+}

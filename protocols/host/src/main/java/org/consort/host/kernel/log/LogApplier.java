@@ -1,0 +1,440 @@
+package org.consort.host.kernel.log;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.consort.Delivery;
+import org.consort.GroupListener;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.Receipt;
+import org.consort.View;
+import org.consort.host.base.metrics.GroupCounters;
+import org.consort.host.base.metrics.GroupCounters.Count;
+import org.consort.host.base.runtime.Callbacks;
+import org.consort.host.base.runtime.InvariantViolation;
+import org.consort.host.base.runtime.Listeners;
+import org.consort.host.base.wire.Entries;
+import org.consort.host.kernel.context.GroupContext;
+import org.consort.host.kernel.submission.SubmissionQueue;
+import org.consort.spi.ByteReader;
+import org.consort.spi.MalformedException;
+import org.consort.spi.Slab;
+import org.consort.spi.WireVersion;
+import org.consort.spi.protocol.Block;
+
+/**
+ * Applies every entry of the log once, in order, to this member's models: the replicated state of a group at one member. Group's thread.
+ * Allocates nothing per entry, except what a model or a listener asks for.
+ */
+public final class LogApplier {
+
+    /** The entries of the log that are for the host itself. */
+    public interface HostEntries {
+        /** Answers to a vote. The payload is borrowed. */
+        void tally(Slab slab, int offset, int length, long index);
+
+        /** A proposal of another stack, or an answer to one. The payload is borrowed. */
+        void stack(ByteReader payload, Member origin, long index);
+
+        /** The version levels have risen. Throws if this node does not support them, so that it applies nothing more. */
+        void levelsRaised();
+
+        /** An added model has failed to start. Returns true if a stand-in has taken its place. */
+        boolean postpone(String model, Throwable failure);
+    }
+
+    private static final int EARLY_LIMIT_BYTES = 1 << 24;
+    private static final int EARLY_OVERHEAD_BYTES = 256;
+
+    /** An unordered message that has overtaken the entry that adds its model. */
+    private record EarlyMessage(Delivery level, int target, LogEntry entry) {}
+
+    private final List<EarlyMessage> early = new ArrayList<>();
+    private long earlyBytes;
+
+    private final MemberId self;
+    private final SubmissionQueue submissions;
+    private final Callbacks callbacks;
+    private final Listeners listeners;
+    private final GroupCounters counters;
+    private final HostEntries hostEntries;
+    private final LogEntry entry = new LogEntry();
+    private final DuplicateFilter[] filters = new DuplicateFilter[Delivery.values().length];
+    private final Reassembler[] reassemblers = new Reassembler[Delivery.values().length];
+
+    private final SubmissionIds submissionIds = new SubmissionIds();
+    private final Lineage lineage = new Lineage();
+    private final VersionLevels levels = new VersionLevels();
+
+    private volatile StateMachineLookup models = new StateMachineLookup(List.of());
+    private Optional<View> view = Optional.empty();
+    private long lastIndex;
+
+    /** The blocks and views that are being applied, or whose application ended with an exception. */
+    private int unfinished;
+
+    private int done;
+
+    public LogApplier(MemberId self, SubmissionQueue submissions, GroupContext host, HostEntries hostEntries) {
+        this(self, submissions, host.executors().callbacks(), host.status().listeners(), host.counters(), hostEntries);
+    }
+
+    public LogApplier(
+            MemberId self,
+            SubmissionQueue submissions,
+            Callbacks callbacks,
+            Listeners listeners,
+            GroupCounters counters,
+            HostEntries hostEntries) {
+        this.self = self;
+        this.submissions = submissions;
+        this.callbacks = callbacks;
+        this.listeners = listeners;
+        this.counters = counters;
+
+        this.hostEntries = hostEntries;
+        for (Delivery level : Delivery.values()) {
+            filters[level.ordinal()] = new DuplicateFilter();
+            reassemblers[level.ordinal()] = new Reassembler();
+        }
+    }
+
+    public StateMachineLookup models() {
+        return models;
+    }
+
+    /** Starts again with other machines, before a state is restored into them. */
+    public void replaceModels(Supplier<StateMachineLookup> with) {
+        models.stop();
+        models = with.get();
+    }
+
+    public Optional<View> view() {
+        return view;
+    }
+
+    /** The index of the last entry delivered. */
+    public long lastIndex() {
+        return lastIndex;
+    }
+
+    /** The replicated table: equal at all members. */
+    public DuplicateFilter duplicates() {
+        return filters[Delivery.ATOMIC.ordinal()];
+    }
+
+    /** The replicated table of messages that are delivered once for each id. */
+    public SubmissionIds submissionIds() {
+        return submissionIds;
+    }
+
+    /** The fingerprint of the group's history. */
+    public Lineage lineage() {
+        return lineage;
+    }
+
+    public VersionLevels levels() {
+        return levels;
+    }
+
+    /** Takes over the version levels, both tables and the lineage. */
+    public void adoptDuplicates(ByteReader tables) {
+        levels.read(tables);
+        duplicates().read(tables);
+        submissionIds.read(tables);
+        lineage.read(tables);
+    }
+
+    /** The replicated reassembly: equal at all members. */
+    public Reassembler reassembler() {
+        return reassemblers[Delivery.ATOMIC.ordinal()];
+    }
+
+    /** Begins at an index of the log that the tables and models have reached already. */
+    public void begin(View at, long index) {
+        lastIndex = index;
+        models.levelsChanged(levels, levels::has);
+        enter(at);
+    }
+
+    /** Applies a view at this position of the log. */
+    public void install(View next) {
+        InvariantViolation.check(next.index() == lastIndex + 1, "a view at %d after entry %d", next.index(), lastIndex);
+        unfinished++;
+        lastIndex = next.index();
+        lineage.install(view.orElse(next), next);
+        enter(next);
+        unfinished--;
+    }
+
+    /** The same view, with its members at other addresses. */
+    public void moved(View same) {
+        InvariantViolation.check(same.number() == number(), "view %d instead of %d", same.number(), number());
+        view = Optional.of(same);
+    }
+
+    private void enter(View next) {
+        view = Optional.of(next);
+        if (next.contains(self)) {
+            // The group may have lost entries, and then uses their indexes again.
+            listeners.receivedUpTo(lastIndex);
+        }
+        for (int level = 0; level < filters.length; level++) {
+            filters[level].retain(next);
+            reassemblers[level].retain(next);
+        }
+        levels.retain(next);
+        // Members replay from different snapshots, so an added model gets its first view when it is enabled.
+        models.viewChanged(next, levels::has);
+    }
+
+    /** Delivers a block. */
+    public void deliver(Block block, long firstIndex, long epoch) {
+        DuplicateFilter duplicates = filters[block.level().ordinal()];
+        boolean atomic = block.level() == Delivery.ATOMIC;
+        if (atomic) {
+            InvariantViolation.check(
+                    firstIndex == lastIndex + 1, "a block at %d after entry %d", firstIndex, lastIndex);
+        }
+        int row = duplicates.row(block.origin());
+        InvariantViolation.check(row >= 0, "a block of ordinal %d, which is not in view %d", block.origin(), number());
+        String fault = Entries.fault(block.slab().bytes(), block.offset(), block.length(), block.entries());
+        long seq = fault.isEmpty() ? Entries.seq(block.slab().bytes(), block.offset()) : 0;
+        if (fault.isEmpty()) {
+            int known = duplicateCount(duplicates.watermark(row), seq, block.entries(), atomic);
+            unfinished++;
+            apply(block, firstIndex, epoch, known);
+            unfinished--;
+            duplicates.advance(row, Math.max(duplicates.watermark(row), seq + block.entries() - 1));
+            counters.add(Count.DUPLICATES_REMOVED, known);
+        } else {
+            // The same bytes are refused by the same rule at every member, so the replicas stay equal.
+            counters.add(Count.BLOCKS_BAD);
+        }
+        if (atomic) {
+            lastIndex += block.entries();
+            if (!listeners.haveReceived(lastIndex)) {
+                listeners.receivedUpTo(lastIndex);
+            }
+            lineage.ordered(block.origin(), seq, block.entries());
+        }
+    }
+
+    /** Whether the models are in the middle of a block or view. If that ends with an exception, they stay so. */
+    public boolean isApplying() {
+        return unfinished > 0;
+    }
+
+    /** Whether a block comes from a member of the view. */
+    public boolean knows(Block block) {
+        return filters[block.level().ordinal()].row(block.origin()) >= 0;
+    }
+
+    /** How many of a block's first entries were delivered before. */
+    private static int duplicateCount(long watermark, long firstSeq, int entries, boolean gapless) {
+        InvariantViolation.check(
+                !gapless || firstSeq <= watermark + 1, "sequence number %d comes after %d", firstSeq, watermark);
+        return (int) Math.max(0, Math.min(entries, watermark + 1 - firstSeq));
+    }
+
+    private void apply(Block block, long firstIndex, long epoch, int known) {
+        Member origin = view.orElseThrow().members().get(filters[block.level().ordinal()].row(block.origin()));
+        boolean local = origin.id().equals(self);
+        DeliveryTask delivery = new DeliveryTask(origin.id(), block.level(), epoch, firstIndex);
+        ByteBuffer bytes = block.slab().bytes();
+        if (local) {
+            long seq = Entries.seq(bytes, block.offset());
+            delivery.answers(submissions.claim(block.level(), seq, block.entries()));
+        }
+        entry.from(origin, local, epoch);
+        try {
+            applyEntries(block, firstIndex, known, delivery);
+        } catch (Exception | Error e) {
+            callbacks.execute(() -> delivery.unknown("this member failed while applying the entry: " + e));
+            throw e;
+        }
+        entry.clear();
+        if (!delivery.isEmpty()) {
+            callbacks.execute(delivery, delivery.heldBytes());
+        }
+    }
+
+    private void applyEntries(Block block, long firstIndex, int known, DeliveryTask delivery) {
+        ByteBuffer bytes = block.slab().bytes();
+        int at = block.offset();
+        for (done = 0; done < block.entries(); done++) {
+            if (done >= known) {
+                applyEntry(block, at, firstIndex, delivery);
+            }
+            at += Entries.HEADER + Entries.length(bytes, at);
+        }
+    }
+
+    private void applyEntry(Block block, int at, long firstIndex, DeliveryTask delivery) {
+        long index = block.level() == Delivery.ATOMIC ? firstIndex + done : firstIndex;
+        ByteBuffer bytes = block.slab().bytes();
+        int payload = at + Entries.HEADER;
+        int length = Entries.length(bytes, at);
+        int target = Entries.target(bytes, at);
+        int kind = Entries.kind(bytes, at);
+        if (block.level() == Delivery.ATOMIC && (kind == Entries.MESSAGE || kind == Entries.FRAGMENT)) {
+            lineage.applied();
+        }
+        switch (kind) {
+            case Entries.MESSAGE -> {
+                if (isMessage(target)) {
+                    List<GroupListener> to = listenersOf(block, index);
+                    if (isFirstWithId(target, entry.at(index, block.slab(), payload, length), delivery)
+                            && !to.isEmpty()) {
+                        delivery.message(block, to, done, at);
+                    }
+                } else {
+                    dispatch(block.level(), target, entry.at(index, block.slab(), payload, length), delivery);
+                }
+            }
+            case Entries.FRAGMENT -> fragment(block, at, index, delivery);
+            case Entries.TALLY -> hostEntries.tally(block.slab(), payload, length, index);
+            case Entries.STACK ->
+                hostEntries.stack(new ByteReader(block.slab(), payload, length), origin(block), index);
+            case Entries.VERSIONS -> versions(new ByteReader(block.slab(), payload, length), delivery);
+            case Entries.BARRIER -> {
+                // Its submitter only needs to know that it was delivered.
+            }
+            default -> counters.add(Count.ENTRIES_UNKNOWN_TARGET);
+        }
+    }
+
+    /** The submitter gets the reason for a refusal as the result. */
+    private void versions(ByteReader in, DeliveryTask delivery) {
+        Map<String, WireVersion> before = levels.all();
+        try {
+            in.check(delivery.isInLog(), "versions outside the log");
+            levels.apply(in, entry.sender(), view.orElseThrow())
+                    .filter(why -> entry.isLocal())
+                    .ifPresent(why -> delivery.result(done, StandardCharsets.UTF_8.encode(why)));
+        } catch (MalformedException e) {
+            counters.add(Count.ENTRIES_UNKNOWN_TARGET);
+        }
+        if (!levels.all().equals(before)) {
+            hostEntries.levelsRaised();
+            models.levelsChanged(levels, before::containsKey);
+            for (StateMachineLookup.Model model : models.enabled(levels)) {
+                if (!before.containsKey(model.name())) {
+                    startAdded(model.name());
+                }
+            }
+            List<EarlyMessage> waiting = List.copyOf(early);
+            early.clear();
+            earlyBytes = 0;
+            waiting.forEach(each -> dispatch(each.level(), each.target(), each.entry(), delivery));
+        }
+    }
+
+    private void startAdded(String model) {
+        try {
+            models.levelsChanged(levels, model::equals);
+            models.viewChanged(view.orElseThrow(), model::equals);
+        } catch (RuntimeException | LinkageError e) {
+            if (!hostEntries.postpone(model, e)) {
+                throw e;
+            }
+            startAdded(model);
+        }
+    }
+
+    /** A node that recovers replays its log from a snapshot. Its listeners must not get those messages again. */
+    private List<GroupListener> listenersOf(Block block, long index) {
+        return block.level() == Delivery.ATOMIC && listeners.haveReceived(index) ? List.of() : listeners.now();
+    }
+
+    private static boolean isMessage(int target) {
+        return target == Entries.MESSAGE_TARGET || target == Entries.ONCE_TARGET;
+    }
+
+    /** False for a message whose id is in the log already. Its submitter gets the receipt of the first one. */
+    private boolean isFirstWithId(int target, LogEntry message, DeliveryTask delivery) {
+        if (target == Entries.MESSAGE_TARGET) {
+            return true;
+        }
+        int id = message.length() == 0 ? 0 : message.slab().bytes().get(message.offset()) & 0xff;
+        if (id == 0 || id >= message.length() || !delivery.isInLog()) {
+            counters.add(Count.ENTRIES_UNKNOWN_TARGET);
+            return false;
+        }
+        Optional<Receipt> known = submissionIds.take(
+                message.slab().slice(message.offset() + 1, id), new Receipt(message.epoch(), message.index()));
+        known.ifPresent(first -> {
+            counters.add(Count.DUPLICATES_REMOVED);
+            delivery.earlier(done, first);
+        });
+        return known.isEmpty();
+    }
+
+    private Member origin(Block block) {
+        return view.orElseThrow().members().get(duplicates().row(block.origin()));
+    }
+
+    private void dispatch(Delivery level, int target, LogEntry shown, DeliveryTask delivery) {
+        StateMachineLookup.Model model = models.at(target);
+        if (model == null) {
+            counters.add(Count.ENTRIES_UNKNOWN_TARGET);
+            return;
+        }
+        try {
+            if (level == Delivery.ATOMIC) {
+                if (!model.version().allows(levels.level(model.name()), shown)) {
+                    // Members with an older version can't apply it, so nobody does.
+                    counters.add(Count.ENTRIES_UNKNOWN_TARGET);
+                    return;
+                }
+                ByteBuffer result = model.machine().apply(shown);
+                if (shown.isLocal()) {
+                    delivery.result(done, result);
+                }
+            } else if (levels.has(model.name())) {
+                model.machine().receive(shown);
+            } else if (earlyBytes < EARLY_LIMIT_BYTES) {
+                earlyBytes += shown.length() + EARLY_OVERHEAD_BYTES;
+                early.add(new EarlyMessage(level, target, LogEntry.copyOf(shown)));
+            } else {
+                counters.add(Count.ENTRIES_UNKNOWN_TARGET);
+            }
+        } catch (RuntimeException e) {
+            throw level == Delivery.ATOMIC ? model.failure(e, shown.index()) : model.failure(e);
+        }
+    }
+
+    private void fragment(Block block, int at, long index, DeliveryTask delivery) {
+        ByteBuffer bytes = block.slab().bytes();
+        int target = Entries.target(bytes, at);
+        Optional<Slab> whole = reassemblers[block.level().ordinal()].add(
+                block.origin(), bytes, at + Entries.HEADER, Entries.length(bytes, at));
+        if (whole.isEmpty()) {
+            return;
+        }
+        Slab message = whole.get();
+        if (isMessage(target)) {
+            List<GroupListener> to = listenersOf(block, index);
+            LogEntry shown = entry.at(index, message, 0, message.bytes().capacity());
+            if (isFirstWithId(target, shown, delivery) && !to.isEmpty()) {
+                delivery.large(to, done, message.bytes().array(), target == Entries.ONCE_TARGET);
+            }
+        } else {
+            dispatch(
+                    block.level(),
+                    target,
+                    entry.at(index, message, 0, message.bytes().capacity()),
+                    delivery);
+        }
+        message.release();
+    }
+
+    private long number() {
+        return view.isPresent() ? view.get().number() : 0;
+    }
+}

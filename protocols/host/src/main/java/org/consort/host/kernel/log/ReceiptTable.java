@@ -1,0 +1,77 @@
+package org.consort.host.kernel.log;
+
+import java.util.Arrays;
+import java.util.Optional;
+import org.consort.Receipt;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+
+/** Receipts by hashes of 128 bits, in the order of their arrival. The table is flat, so that a snapshot is cheap. Nothing is ever removed. */
+final class ReceiptTable {
+
+    private static final int ROW = 4;
+    private static final int FIRST_ROWS = 64;
+
+    private long[] rows = new long[ROW * FIRST_ROWS];
+    private int[] slots = new int[2 * FIRST_ROWS];
+    private int size;
+
+    int size() {
+        return size;
+    }
+
+    Optional<Receipt> find(long high, long low) {
+        int row = slots[slot(high, low)] - 1;
+        return row < 0 ? Optional.empty() : Optional.of(new Receipt(rows[ROW * row + 2], rows[ROW * row + 3]));
+    }
+
+    /** Adds a receipt whose hash is not in the table yet. */
+    void add(long high, long low, Receipt receipt) {
+        if (ROW * size == rows.length) {
+            grow();
+        }
+        int at = ROW * size;
+        rows[at] = high;
+        rows[at + 1] = low;
+        rows[at + 2] = receipt.epoch();
+        rows[at + 3] = receipt.index();
+        slots[slot(high, low)] = ++size;
+    }
+
+    private void grow() {
+        rows = Arrays.copyOf(rows, 2 * rows.length);
+        slots = new int[2 * slots.length];
+        for (int row = 0; row < size; row++) {
+            slots[slot(rows[ROW * row], rows[ROW * row + 1])] = row + 1;
+        }
+    }
+
+    /** The slot that has this hash, or would get it. There are twice as many slots as rows, so there is a free one. */
+    private int slot(long high, long low) {
+        int slot = (int) high & slots.length - 1;
+        while (slots[slot] != 0 && !isAt(slots[slot] - 1, high, low)) {
+            slot = slot + 1 & slots.length - 1;
+        }
+        return slot;
+    }
+
+    private boolean isAt(int row, long high, long low) {
+        return rows[ROW * row] == high && rows[ROW * row + 1] == low;
+    }
+
+    void write(ByteWriter out) {
+        out.putInt(size);
+        for (int i = 0; i < ROW * size; i++) {
+            out.putLong(rows[i]);
+        }
+    }
+
+    static ReceiptTable read(ByteReader in, int most) {
+        ReceiptTable table = new ReceiptTable();
+        int count = in.count(most, ROW * Long.BYTES);
+        for (int i = 0; i < count; i++) {
+            table.add(in.getLong(), in.getLong(), new Receipt(in.getLong(), in.getLong()));
+        }
+        return table;
+    }
+}

@@ -1,0 +1,172 @@
+package org.consort.host.kernel.log;
+
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.consort.View;
+import org.consort.host.base.wire.ModuleVersion;
+import org.consort.spi.MalformedException;
+import org.consort.spi.WireVersion;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.protocol.Tally;
+import org.jspecify.annotations.Nullable;
+
+/** The models' state machines of one incarnation, found by the target hash that entries carry. Machines can be added, replaced and removed. Group's thread. */
+public final class StateMachineLookup {
+
+    /** One model. */
+    public record Model(String name, int target, StateMachine machine, ModelVersion version) {
+
+        /** Wraps what the machine has thrown, so that it ends the member. A {@link MalformedException} would otherwise pass for a bad frame. */
+        IllegalStateException failure(RuntimeException e) {
+            return new IllegalStateException("model '" + name + "' threw " + e, e);
+        }
+
+        /** The same for an entry of the log. An operator needs its index to export the state before it. */
+        IllegalStateException failure(RuntimeException e, long index) {
+            return new IllegalStateException(failure(e).getMessage() + " (at log index " + index + ")", e);
+        }
+
+        public Snapshot snapshot() {
+            try {
+                return machine.snapshot();
+            } catch (MalformedException e) {
+                throw failure(e);
+            }
+        }
+    }
+
+    /** Copied on write, because a machine may be added while the transfer executor restores the others. */
+    private volatile Model[] byTarget;
+
+    private volatile Map<String, WireVersion> versions;
+    private volatile Optional<String> missingModel = Optional.empty();
+
+    public StateMachineLookup(List<Model> all) {
+        this.byTarget = all.toArray(new Model[0]);
+        this.versions = versionsOf(all);
+    }
+
+    private static Map<String, WireVersion> versionsOf(List<Model> models) {
+        Map<String, WireVersion> all = new TreeMap<>(Map.of(ModuleVersion.HOST.name(), ModuleVersion.HOST.wire()));
+        models.forEach(model -> all.put(model.name(), model.version().wire()));
+        return Collections.unmodifiableMap(all);
+    }
+
+    /** The versions of the host and of these machines, sorted by name. Any thread. */
+    public Map<String, WireVersion> versions() {
+        return versions;
+    }
+
+    /** Returns the reason if these machines must not apply a log with these levels. Any thread. */
+    public Optional<String> check(VersionLevels levels) {
+        Map<String, WireVersion> installed = versions;
+        missingModel = levels.all().keySet().stream()
+                .filter(name -> !installed.containsKey(name))
+                .min(Comparator.naturalOrder());
+        return levels.refusal(installed);
+    }
+
+    /** A model that was missing at the last {@link #check}. Any thread. */
+    public Optional<String> missingModel() {
+        return missingModel;
+    }
+
+    void levelsChanged(VersionLevels levels, Predicate<String> isRecipient) {
+        for (Model model : byTarget) {
+            try {
+                if (isRecipient.test(model.name())) {
+                    model.machine().levelChanged(levels.level(model.name()));
+                }
+            } catch (RuntimeException e) {
+                throw model.failure(e);
+            }
+        }
+    }
+
+    public List<Model> all() {
+        return List.copyOf(Arrays.asList(byTarget));
+    }
+
+    /** The group's models. Other machines get nothing from the log and are in no snapshot, so they are empty when the group adds them. */
+    public List<Model> enabled(VersionLevels levels) {
+        return Stream.of(byTarget).filter(model -> levels.has(model.name())).toList();
+    }
+
+    /** The model an entry is for; null if there is none. */
+    @Nullable
+    public Model at(int target) {
+        for (Model model : byTarget) {
+            if (model.target() == target) {
+                return model;
+            }
+        }
+        return null;
+    }
+
+    /** Adds a model's machine, or replaces it. */
+    public void put(Model model) {
+        set(Stream.concat(without(model.name()), Stream.of(model)));
+    }
+
+    public void remove(String name) {
+        set(without(name));
+    }
+
+    private Stream<Model> without(String name) {
+        return Stream.of(byTarget).filter(model -> !model.name().equals(name));
+    }
+
+    private void set(Stream<Model> models) {
+        byTarget = models.sorted(Comparator.comparing(Model::name)).toArray(Model[]::new);
+        versions = versionsOf(all());
+    }
+
+    void viewChanged(View view, Predicate<String> isRecipient) {
+        for (Model model : byTarget) {
+            try {
+                if (isRecipient.test(model.name())) {
+                    model.machine().viewChanged(view);
+                }
+            } catch (RuntimeException e) {
+                throw model.failure(e);
+            }
+        }
+    }
+
+    public void tallied(Tally tally, long index, VersionLevels levels) {
+        for (Model model : byTarget) {
+            try {
+                if (levels.has(model.name())) {
+                    model.machine().tallied(tally, index);
+                }
+            } catch (RuntimeException e) {
+                throw model.failure(e);
+            }
+        }
+    }
+
+    /** A timer of this model is due. */
+    public void alarm(int target, long token) {
+        Model model = Objects.requireNonNull(at(target));
+        try {
+            model.machine().alarm(token);
+        } catch (RuntimeException e) {
+            throw model.failure(e);
+        }
+    }
+
+    public void stop() {
+        for (Model model : byTarget) {
+            model.machine().stop();
+        }
+    }
+}

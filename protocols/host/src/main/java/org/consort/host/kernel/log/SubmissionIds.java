@@ -1,0 +1,74 @@
+package org.consort.host.kernel.log;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.Optional;
+import org.consort.Receipt;
+import org.consort.internal.Digests;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
+
+/**
+ * Remembers the receipts of messages that were submitted with an id, so that a message that is submitted again, at any member, is delivered once.
+ * Replicated: equal at all members at one index, and part of every snapshot.
+ *
+ * <p>It remembers at least the last {@value #REMEMBERED} ids, and at most twice as many: when the younger half is full, the older half is dropped.
+ */
+public final class SubmissionIds {
+
+    /** How many ids are remembered at least. */
+    public static final int REMEMBERED = 1 << 17;
+
+    private final int remembered;
+    private final MessageDigest digest;
+    private ReceiptTable young = new ReceiptTable();
+    private ReceiptTable old = new ReceiptTable();
+
+    /** An empty table. */
+    public SubmissionIds() {
+        this(REMEMBERED);
+    }
+
+    SubmissionIds(int remembered) {
+        this.remembered = remembered;
+        this.digest = Digests.sha256();
+    }
+
+    /**
+     * Adds an id, with the position of its message.
+     *
+     * @return the position of the earlier message with this id; empty if this is the first one
+     */
+    public Optional<Receipt> take(ByteBuffer id, Receipt at) {
+        digest.update(id);
+        ByteBuffer hash = ByteBuffer.wrap(digest.digest());
+        long high = hash.getLong();
+        long low = hash.getLong();
+        Optional<Receipt> known = young.find(high, low).or(() -> old.find(high, low));
+        if (known.isEmpty()) {
+            if (young.size() == remembered) {
+                old = young;
+                young = new ReceiptTable();
+            }
+            young.add(high, low, at);
+        }
+        return known;
+    }
+
+    /** Appends the table. */
+    public void write(ByteWriter out) {
+        old.write(out);
+        young.write(out);
+    }
+
+    /**
+     * Replaces this table with one that is read.
+     *
+     * @throws MalformedException if it is malformed
+     */
+    public void read(ByteReader in) {
+        old = ReceiptTable.read(in, remembered);
+        young = ReceiptTable.read(in, remembered);
+    }
+}

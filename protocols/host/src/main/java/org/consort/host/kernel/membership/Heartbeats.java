@@ -1,0 +1,182 @@
+package org.consort.host.kernel.membership;
+
+import java.util.List;
+import java.util.Optional;
+import org.consort.View;
+import org.consort.host.base.wire.FrameKind;
+import org.consort.host.base.wire.Heartbeat;
+import org.consort.host.base.wire.StateCopy;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.context.MemberContext.Phase;
+import org.consort.host.kernel.context.MembershipListener;
+import org.consort.host.kernel.epochs.LogStore;
+import org.consort.host.kernel.log.Lineage;
+import org.consort.host.kernel.peers.FailureDetector;
+import org.consort.host.kernel.peers.FrameSender;
+import org.consort.host.kernel.peers.Peer;
+import org.consort.host.kernel.peers.Peers;
+import org.consort.host.kernel.state.GroupState;
+import org.consort.spi.ByteWriter;
+
+/** Sends heartbeats to all nodes that this member is linked with, unless other frames already show that it is alive. Group's thread. */
+public final class Heartbeats implements MembershipListener {
+
+    private static final int MEMBER_INTERVAL_FACTOR = 5;
+
+    /** What this member does about the state that another one has reported. */
+    public enum Reply {
+        NONE,
+        /** Sends its own state. */
+        HEARTBEAT,
+        /** Asks whether it may yield. Heartbeats can be old, so only an answer shows that the other side still exists. */
+        ASK_TO_YIELD,
+        /** Allows the other one to yield. */
+        GRANT_YIELD,
+        /** Suspects the other one, which is in its view but has continued on another line. */
+        SUSPECT
+    }
+
+    /** Chooses a reply. */
+    public interface Policy {
+        Reply decide(PeerSummary from, Heartbeat theirs, long nowNanos);
+    }
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final Peers peers;
+    private final FrameSender sender;
+    private final FailureDetector detector;
+    private final LogStore storage;
+    private final long intervalNanos;
+
+    public Heartbeats(
+            MemberContext context,
+            GroupState state,
+            Peers peers,
+            FrameSender sender,
+            FailureDetector detector,
+            LogStore storage) {
+        this.context = context;
+        this.state = state;
+        this.peers = peers;
+        this.sender = sender;
+        this.detector = detector;
+        this.storage = storage;
+        this.intervalNanos = context.settings().timing().heartbeatNanos();
+    }
+
+    public void tick(long nowNanos) {
+        // The tick that sent the last heartbeat may have been later than this one is.
+        long slackNanos = intervalNanos / 4;
+        for (Peer peer : peers.all()) {
+            // To a member, any frame is a sign of life. Other nodes need to know this member's view, and so does a
+            // member now and then.
+            boolean silent = nowNanos - peer.lastSentNanos() + slackNanos >= intervalNanos;
+            boolean unsaid = nowNanos - peer.lastHeartbeatNanos() + slackNanos
+                    >= (peer.isMember() ? MEMBER_INTERVAL_FACTOR : 1) * intervalNanos;
+            if (peer.isOutboundUp() && (peer.isMember() && silent || unsaid)) {
+                peer.heartbeatSent(nowNanos);
+                if (peer.hasDeparted() || peer.isSuspected()) {
+                    // It may have forgotten this member and closed its link to here. Without that link it can't answer.
+                    sendWithAddress(peer, nowNanos);
+                } else {
+                    send(peer, nowNanos);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void epochBegan(View view, Cause cause) {
+        sendNow();
+    }
+
+    /** Sends a heartbeat to all linked members immediately, since something changed that they wait for. */
+    public void sendNow() {
+        for (Peer peer : peers.members()) {
+            if (peer.isOutboundUp()) {
+                send(peer, context.now());
+            }
+        }
+    }
+
+    /** Records the view in a member's heartbeat, and replies as the policy decides. The policy sees the previous view of the sender. */
+    public void onHeartbeat(Peer from, Heartbeat theirs, Policy policy, long nowNanos) {
+        if (context.phase() == Phase.MEMBER && theirs.copy().isMember()) {
+            reply(from, theirs, policy.decide(PeerSummary.of(from), theirs, nowNanos), nowNanos);
+        }
+    }
+
+    /** Replies to a request to yield as the policy decides. */
+    public void onYieldRequest(Peer from, Heartbeat theirs, Policy policy, long nowNanos) {
+        Reply reply = policy.decide(PeerSummary.of(from), theirs, nowNanos);
+        if (reply != Reply.NONE) {
+            reply(from, theirs, reply, nowNanos);
+        }
+    }
+
+    private void reply(Peer peer, Heartbeat theirs, Reply reply, long nowNanos) {
+        // Every reply contains the digest of that view.
+        peer.setView(theirs.line(), theirs.number());
+        switch (reply) {
+            case NONE -> {}
+            case HEARTBEAT -> send(peer, nowNanos);
+            case ASK_TO_YIELD -> sender.send(peer.id, FrameKind.YIELD_ASK, to(peer).write(new ByteWriter()), nowNanos);
+            case GRANT_YIELD ->
+                sender.send(
+                        peer.id,
+                        FrameKind.YIELD_GRANT,
+                        to(peer).write(new ByteWriter().putLong(theirs.line())),
+                        nowNanos);
+            case SUSPECT -> detector.complain(peer.id, "it continued on another line without this member", nowNanos);
+        }
+    }
+
+    /** Sends a heartbeat to a node that may have no link to this one, with the address at which it can connect back. */
+    public void sendWithAddress(Peer peer, long nowNanos) {
+        sender.send(peer.id, FrameKind.APPROACH, new ByteWriter().putText(peer.path().address), nowNanos);
+        send(peer, nowNanos);
+    }
+
+    /** The others have formed a view without this member, and may have closed their links to it. */
+    public void contactFormerMembers(long nowNanos) {
+        peers.members().stream().filter(Peer::isOutboundUp).forEach(peer -> sendWithAddress(peer, nowNanos));
+    }
+
+    private void send(Peer peer, long nowNanos) {
+        sender.send(peer.id, FrameKind.HEARTBEAT, to(peer).write(new ByteWriter()), nowNanos);
+    }
+
+    private Heartbeat to(Peer peer) {
+        if (context.phase() != Phase.MEMBER) {
+            return Heartbeat.OF_JOINER;
+        }
+        View view = state.view();
+        long theirs = peer.viewLine() == view.line() ? peer.viewNumber() : 0;
+        return new Heartbeat(
+                ownSide(), view.contains(peer.id), theirs, state.lineage().digestAt(theirs));
+    }
+
+    /** This member's state and its side of a possible partition, as its heartbeats report them. */
+    public StateCopy ownSide() {
+        View view = state.view();
+        // Members that this one suspects don't count when two lines compare their sizes.
+        long now = context.now();
+        long gone = peers.members().stream()
+                .filter(member -> member.hasCrashed() || detector.suspects(member, now))
+                .count();
+
+        Lineage lineage = state.lineage();
+        StateCopy.Side side = new StateCopy.Side(
+                lineage.origin(),
+                lineage.entries(),
+                lineage.digestAt(view.number()),
+                lineage.minorities(),
+                view.number(),
+                view.size() - (int) gone,
+                view.oldest().ordinal());
+        StateCopy own = state.describe();
+        long epoch = storage.hasBegun() ? own.epoch() : own.epoch() - 1;
+        return new StateCopy(own.kind(), own.isDurable(), own.line(), epoch, own.index(), List.of(), Optional.of(side));
+    }
+}

@@ -1,0 +1,332 @@
+package org.consort.host.kernel.membership;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.consort.Delivery;
+import org.consort.Group;
+import org.consort.Member;
+import org.consort.ProtocolStack;
+import org.consort.View;
+import org.consort.host.base.network.EarlyFrames;
+import org.consort.host.kernel.context.End;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.context.MemberContext.Phase;
+import org.consort.host.kernel.context.MembershipListener;
+import org.consort.host.kernel.context.MembershipListener.Arrival;
+import org.consort.host.kernel.context.MembershipListener.Cause;
+import org.consort.host.kernel.epochs.Epochs;
+import org.consort.host.kernel.epochs.RecordLog;
+import org.consort.host.kernel.epochs.StackValidator;
+import org.consort.host.kernel.log.LogApplier;
+import org.consort.host.kernel.modules.InstalledProtocol;
+import org.consort.host.kernel.modules.ResolvedStack;
+import org.consort.host.kernel.peers.Peer;
+import org.consort.host.kernel.peers.Peers;
+import org.consort.host.kernel.state.GroupState;
+import org.consort.host.kernel.submission.SubmissionQueue;
+import org.consort.spi.protocol.EpochStart;
+import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.UndeliveredTail;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Changes this member's view and epoch, and publishes each change to the {@link MembershipListener}s. It knows none of them. Group's
+ * thread.
+ */
+public final class Membership {
+    private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+    private static final long PREPARE_RETRY_NANOS = 5_000_000_000L;
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final LogApplier applier;
+    private final Epochs epochs;
+    private final ProtocolDriver driver;
+    private final Peers peers;
+    private final SubmissionQueue submissions;
+    private final List<MembershipListener> listeners = new ArrayList<>();
+    private long prepareAgainNanos = Long.MIN_VALUE;
+
+    public Membership(
+            MemberContext context,
+            GroupState state,
+            LogApplier applier,
+            Epochs epochs,
+            ProtocolDriver driver,
+            Peers peers,
+            SubmissionQueue submissions) {
+        this.context = context;
+        this.state = state;
+        this.applier = applier;
+        this.epochs = epochs;
+        this.driver = driver;
+        this.peers = peers;
+        this.submissions = submissions;
+    }
+
+    /** Adds listeners. They are called in this order. */
+    public void subscribe(MembershipListener... added) {
+        listeners.addAll(List.of(added));
+    }
+
+    // ---- the first view
+
+    /** Founds the group. */
+    public void found() {
+        found(context.notes().foundingLine(context.environment().timeBasedId()), 1, 0);
+    }
+
+    /** Founds the group with the state that the models have. It must know neither this index nor this ordinal, nor any later one. */
+    public void found(long line, long index, int ordinal) {
+        Member self = context.introduction();
+        View view = new View(
+                line,
+                1,
+                index,
+                context.settings().policy(),
+                context.settings().staticMembers(),
+                ordinal + 1,
+                List.of(new Member(ordinal, self.id(), self.addresses(), self.properties())));
+        context.guard().validate(state.stack().factory(), state.stack().settings(), view);
+        LOG.info("group={} member={} founds line={}", context.name(), context.self(), Long.toHexString(line));
+        applier.lineage().found(view);
+        applier.levels().found(applier.models().versions());
+        applier.begin(view, index);
+        start(view, 1, Arrival.FOUNDED);
+    }
+
+    /** Returns true once a joiner is known to be able to run the group's protocol. After a failure it tells the user why, and tries again later. */
+    public boolean prepareProtocol() {
+        ResolvedStack stack = state.stack();
+        if (context.now() < prepareAgainNanos) {
+            return false;
+        }
+        try {
+            StackValidator.checkStorage(stack.factory(), stack.settings(), context.environment());
+            return stack.factory().isDeterministic() || epochs.prepare(stack, state.view(), context.now());
+        } catch (Exception | Error e) {
+            String why = InstalledProtocol.describeFailure(stack.factory(), e);
+            LOG.error("CONSORT-H123 group={} this node can't join: {}", context.name(), why);
+            context.explain(why);
+            epochs.dropPrepared();
+            prepareAgainNanos = context.now() + PREPARE_RETRY_NANOS;
+            return false;
+        }
+    }
+
+    /** This node has caught up with the log, and asks to be admitted. */
+    public void caughtUp() {
+        for (MembershipListener listener : listeners) {
+            listener.caughtUp();
+        }
+    }
+
+    /**
+     * The group has admitted this node with this view.
+     *
+     * @param early frames of the protocol that arrived before the view
+     */
+    public void join(View view, EarlyFrames early) {
+        applier.install(view);
+        start(view, state.epoch(), Arrival.ADMITTED);
+        early.replay(driver::frame);
+    }
+
+    /** See {@link Epochs#restart}. */
+    public void resumeProtocol(EpochStart start, Function<Protocol, ? extends RecordLog> open) {
+        epochs.restart(state.stack(), start, context.introduction(), open, context.now());
+    }
+
+    /** Closes the protocol of a node that is not a member. */
+    public void stopProtocol() {
+        epochs.close();
+        state.stalled("");
+    }
+
+    /** See {@link Protocol#replicas}. */
+    public void replicas(List<Member> present, long nowNanos) {
+        epochs.replicas(present, nowNanos);
+    }
+
+    /** The protocol that was resumed from this node's log has installed a view with this node. */
+    public void enter(View view) {
+        applier.install(view);
+        start(view, state.epoch(), Arrival.RECOVERED);
+    }
+
+    /**
+     * Continues alone with the retained state that was taken over.
+     *
+     * @param isForced whether an operator wants that; else no node is in the group any more
+     */
+    public void continueAlone(long line, boolean isForced) {
+        state.vote().forget();
+        long last = state.lastIndex();
+        View before = state.view();
+        View view = state.viewAlone(line);
+        Object[] facts = {
+            context.name(),
+            context.self(),
+            Long.toHexString(view.line()),
+            state.epoch() + 1,
+            last,
+            before.members(),
+            state.namedStack()
+        };
+        if (isForced) {
+            LOG.warn(
+                    "CONSORT-H302 group={} member={} FORCED to continue with the state that this node had"
+                            + " retained: line={} epoch={} index={} previous={} stack=\"{}\"",
+                    facts);
+        } else {
+            LOG.warn(
+                    "CONSORT-H304 group={} member={} no node is in the group any more, so it continues with"
+                            + " the state that this node had retained: line={} epoch={} index={} previous={} stack=\"{}\"",
+                    facts);
+        }
+        applier.install(view);
+        start(view, state.epoch() + 1, Arrival.RETAINED);
+    }
+
+    private void start(View view, long epoch, Arrival how) {
+        context.enter(Phase.MEMBER);
+        peers.enter(view, context.now());
+        peers.all().forEach(Peer::resetReported);
+        if (!state.hasProtocol()) {
+            epochs.begin(
+                    state.stack(),
+                    new EpochStart(epoch, view, view.index() + 1, List.of(), how == Arrival.ADMITTED, epochs.voters()),
+                    context.now());
+        }
+        submissions.open();
+        LOG.info("group={} view={} members={} state=active", context.name(), view.number(), view.members());
+
+        for (MembershipListener listener : listeners) {
+            listener.joined(view, how);
+        }
+    }
+
+    // ---- later views
+
+    /** The protocol has installed a view. */
+    public void install(View view) {
+        View before = state.view();
+        applier.install(view);
+        List<String> lost = peers.enter(view, context.now());
+        LOG.info(
+                "group={} view={} index={} members={} previous={}",
+                context.name(),
+                view.number(),
+                view.index(),
+                view.members(),
+                before.members());
+        for (MembershipListener listener : listeners) {
+            listener.viewInstalled(view, before, lost);
+        }
+    }
+
+    /** The view stays the same, but its members have the addresses of another transport. {@link #beginEpoch} publishes that. */
+    public void moved(View same) {
+        applier.moved(same);
+    }
+
+    // ---- later epochs
+
+    /** Stops the protocol, and starts that of the current stack after the last entry, in the current view. */
+    public void beginEpoch(Cause cause, long nowNanos) {
+        epochs.advance(state.stack(), state.view(), state.lastIndex(), nowNanos);
+        for (MembershipListener listener : listeners) {
+            listener.epochBegan(state.view(), cause);
+        }
+        driver.replayEarly(nowNanos);
+    }
+
+    /**
+     * Delivers what this member holds, and returns the number of entries. A member may hold a view without itself, which was not decided. It can't enter that
+     * view and continue: then it stays in the one before, and blocks of members that joined later can't be applied.
+     *
+     * @param line the line on which this member continues. The held views are installed on it, because they may be
+     *     undecided: the old line may give their numbers to other views
+     * @param isSeeking whether this node is recovering the group from its log, and so is in none of these views
+     */
+    public int salvage(UndeliveredTail held, long line, boolean isSeeking) {
+        long before = state.lastIndex();
+        boolean follows = true;
+        for (UndeliveredTail.Entry entry : held.entries()) {
+            if (entry instanceof UndeliveredTail.Entered entered) {
+                follows &= isSeeking || entered.view().contains(context.self());
+                if (follows) {
+                    applier.install(onLine(line, entered.view()));
+                }
+            } else if (entry instanceof UndeliveredTail.Ordered ordered && applier.knows(ordered.block())) {
+                int next = ordered.block().level() == Delivery.ATOMIC ? 1 : 0;
+                // Members out of reach may have given receipts of the present epoch for other entries.
+                applier.deliver(ordered.block(), state.lastIndex() + next, state.epoch() + 1);
+            }
+        }
+        return (int) (state.lastIndex() - before);
+    }
+
+    private static View onLine(long line, View view) {
+        return new View(
+                line, view.number(), view.index(), view.policy(), view.quorumOf(), view.nextOrdinal(), view.members());
+    }
+
+    /** Ends the epoch without a vote, and continues alone with this stack in this view. */
+    public void force(ProtocolStack stack, View view) {
+        state.forceStack(stack);
+        applier.install(view);
+        if (context.phase() == Phase.JOINING) {
+            start(view, state.epoch() + 1, Arrival.RECOVERED);
+            return;
+        }
+        peers.enter(view, context.now());
+        peers.leaveBehind();
+        beginEpoch(Cause.FORCED, context.now());
+    }
+
+    /**
+     * The version of the protocol that this member waited for is available. Its machine begins; at a joiner it begins with the first view
+     * that has the joiner in it.
+     *
+     * @throws IllegalArgumentException if it refuses the settings
+     */
+    public void replaceProtocol(long nowNanos) {
+        ProtocolStack named = state.namedStack();
+        ResolvedStack next = state.stackOf(named).orElseThrow();
+        if (context.phase() == Phase.JOINING) {
+            state.setStack(next, named.transport());
+            return;
+        }
+        context.guard().validate(next.factory(), next.settings(), state.view());
+        state.setStack(next, named.transport());
+        state.stalled("");
+        epochs.resume(next, state.view(), nowNanos);
+        for (MembershipListener listener : listeners) {
+            listener.protocolReplaced(state.view());
+        }
+        LOG.info(
+                "group={} epoch={} protocol={} replaced",
+                context.name(),
+                epochs.number(),
+                next.factory().type());
+        driver.replayEarly(nowNanos);
+    }
+
+    // ---- the end
+
+    /**
+     * Ends this member without the protocol. The others learn that this incarnation has ended permanently, which is as
+     * good as proof of a crash. The last living member of a view stays, since the group's state would be lost with it.
+     */
+    public void endUnlessAlone(String why) {
+        if (context.phase() == Phase.MEMBER && peers.members().stream().allMatch(Peer::hasCrashed)) {
+            context.status()
+                    .state(Group.State.BLOCKED, why + "; it stays, since no other member has the group's state");
+            return;
+        }
+        context.finish(End.RENEWED, why);
+    }
+}

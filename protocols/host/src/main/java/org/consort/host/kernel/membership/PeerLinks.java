@@ -1,0 +1,69 @@
+package org.consort.host.kernel.membership;
+
+import java.util.List;
+import java.util.Optional;
+import org.consort.MemberId;
+import org.consort.host.base.network.NetworkPath;
+import org.consort.host.base.wire.Chunk;
+import org.consort.host.kernel.peers.FrameSender;
+import org.consort.host.kernel.peers.Peer;
+import org.consort.host.kernel.peers.Peers;
+import org.consort.spi.ByteWriter;
+
+/**
+ * The other nodes, as joins, merges and recoveries see them. These read summaries, ask for links and send frames. They can't change a
+ * node's role or the evidence of its failure. Group's thread.
+ */
+public final class PeerLinks {
+
+    private final Peers peers;
+    private final FrameSender sender;
+
+    public PeerLinks(Peers peers, FrameSender sender) {
+        this.peers = peers;
+        this.sender = sender;
+    }
+
+    /** Empty if this member does not know the node. */
+    public Optional<PeerSummary> find(MemberId id) {
+        return Optional.ofNullable(peers.find(id)).map(PeerSummary::of);
+    }
+
+    /** Whether the node is unknown, has crashed or refuses connections. */
+    public boolean isGone(MemberId id) {
+        return find(id).map(PeerSummary::isGone).orElse(true);
+    }
+
+    /** See {@link Peers#pathTo}. */
+    public NetworkPath pathTo(MemberId id) {
+        return peers.pathTo(id);
+    }
+
+    /** Stays connected to a node until this time. A member of the view keeps its current path. */
+    public PeerSummary lease(MemberId id, NetworkPath path, String address, long untilNanos) {
+        return PeerSummary.of(peers.lease(id, path, address, untilNanos));
+    }
+
+    /** Stays connected at the known address. */
+    public void renewLease(MemberId id, long untilNanos) {
+        peers.lease(id, pathTo(id), "", untilNanos);
+    }
+
+    /** See {@link FrameSender#send}. */
+    public boolean send(MemberId to, int kind, ByteWriter body, long nowNanos) {
+        return sender.send(to, kind, body, nowNanos);
+    }
+
+    /** The nodes whose links are up. */
+    public List<PeerSummary> linked() {
+        return peers.all().stream()
+                .filter(Peer::isOutboundUp)
+                .map(PeerSummary::of)
+                .toList();
+    }
+
+    /** See {@link FrameSender#chunk}. */
+    public boolean sendChunk(MemberId to, long transfer, Chunk chunk, long nowNanos) {
+        return sender.chunk(to, transfer, chunk, nowNanos);
+    }
+}

@@ -1,0 +1,197 @@
+package org.consort.host.kernel.membership;
+
+import java.util.List;
+import java.util.Optional;
+import org.consort.Delivery;
+import org.consort.View;
+import org.consort.host.base.metrics.GroupCounters.Count;
+import org.consort.host.base.network.EarlyFrames;
+import org.consort.host.base.network.FrameOrigin;
+import org.consort.host.kernel.context.End;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.context.MemberContext.Phase;
+import org.consort.host.kernel.context.MembershipListener;
+import org.consort.host.kernel.epochs.Epochs;
+import org.consort.host.kernel.modules.ProtocolStandIn;
+import org.consort.host.kernel.peers.FailureDetector;
+import org.consort.host.kernel.peers.Peer;
+import org.consort.host.kernel.peers.Peer.Fact;
+import org.consort.host.kernel.peers.Peers;
+import org.consort.host.kernel.submission.SubmissionPacer;
+import org.consort.host.kernel.submission.SubmissionQueue;
+import org.consort.spi.MalformedException;
+import org.consort.spi.Slab;
+import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.Protocol;
+
+/** Gives the protocol machines their input: frames, the blocks that wait to be ordered, and what is known about links and failures. Group's thread. */
+public final class ProtocolDriver implements MembershipListener {
+
+    private static final Delivery[] LEVELS = {Delivery.ATOMIC, Delivery.RELIABLE, Delivery.BEST_EFFORT};
+
+    private static final long EARLY_LIMIT_BYTES = 1L << 24;
+
+    private final MemberContext context;
+    private final Epochs epochs;
+    private final Peers peers;
+    private final FailureDetector detector;
+    private final SubmissionQueue submissions;
+    private final SubmissionPacer pacer;
+    private final EarlyFrames early = new EarlyFrames(EARLY_LIMIT_BYTES);
+
+    public ProtocolDriver(
+            MemberContext context,
+            Epochs epochs,
+            Peers peers,
+            FailureDetector detector,
+            SubmissionQueue submissions,
+            SubmissionPacer pacer) {
+        this.pacer = pacer;
+        this.context = context;
+        this.epochs = epochs;
+        this.peers = peers;
+        this.detector = detector;
+        this.submissions = submissions;
+    }
+
+    /** A frame of a protocol. */
+    public void frame(FrameOrigin frame, Slab slab, int offset, int length) {
+        if (context.phase() == Phase.OVER) {
+            return;
+        }
+        Peer peer = peers.find(frame.from());
+        if (peer != null && frame.epoch() == (int) epochs.number()) {
+            peer.reachedEpoch(epochs.number());
+        }
+        Protocol machine = epochs.machine(frame);
+        boolean waits = machine instanceof ProtocolStandIn.Machine;
+        if (machine != null && !waits) {
+            machine.frame(frame.from(), slab, offset, length, context.now());
+        } else if (context.phase() == Phase.MEMBER
+                && (waits || !epochs.hasBegun(frame.epoch()))
+                && !early.add(frame, slab, offset, length)) {
+            context.counters().add(Count.FRAMES_EARLY_LOST);
+            context.finish(
+                    End.EXCLUDED,
+                    "the other members changed to another stack, and this member could not follow in time");
+        }
+    }
+
+    /** Reports to a machine that has just started which links are up. {@link #replayEarly} has to follow. */
+    private void reportLinks(long now) {
+        for (Peer peer : peers.members()) {
+            if (peer.isReported(Fact.LINK_UP)) {
+                epochs.protocol().orElseThrow().linkUp(peer.id, now);
+            }
+        }
+    }
+
+    /** Replays the frames that arrived before their epoch had begun here. Only then does it report which members are gone. */
+    public void replayEarly(long now) {
+        early.replay(this::earlyFrame);
+        for (Peer peer : List.copyOf(peers.members())) {
+            if (context.phase() == Phase.MEMBER) {
+                reportFailures(peer, epochs.protocol().orElseThrow(), now);
+            }
+        }
+    }
+
+    private void earlyFrame(FrameOrigin frame, Slab slab, int offset, int length) {
+        try {
+            frame(frame, slab, offset, length);
+        } catch (MalformedException e) {
+            context.counters().add(Count.FRAMES_BAD);
+        }
+    }
+
+    private static void reportFailures(Peer peer, Protocol machine, long now) {
+        if (peer.isSuspected()) {
+            machine.suspect(peer.id, true, now);
+        }
+        if (peer.isReported(Fact.CRASHED)) {
+            machine.crashed(peer.id, now);
+        }
+        if (peer.isReported(Fact.DIED_IN_CONTACT)) {
+            machine.diedInContact(peer.id, now);
+        }
+        if (peer.isReported(Fact.NEVER_ENTERED)) {
+            machine.neverEntered(peer.id, now);
+        }
+    }
+
+    /** Reports changes of the other members' status to the machines. */
+    public void reportPeers(long now) {
+        while (context.phase() == Phase.MEMBER && peers.takeDirty()) {
+            for (Peer peer : List.copyOf(peers.all())) {
+                if (peer.isMember()) {
+                    reportPeer(peer, now);
+                }
+            }
+        }
+    }
+
+    private void reportPeer(Peer peer, long now) {
+        if (peer.markReported(Fact.LINK_UP, peer.isOutboundUp())) {
+            epochs.link(peer.id, peer.path(), peer.isOutboundUp(), now);
+        }
+        boolean suspect = detector.suspects(peer, now);
+        if (peer.isMember() && peer.markReported(Fact.SUSPECTED, suspect)) {
+            epochs.suspect(peer.id, suspect, now);
+        }
+        if (isUnreportedCrash(peer, Fact.CRASHED)) {
+            epochs.crashed(peer.id, now);
+        }
+        if (peer.hasDiedInContact() && isUnreportedCrash(peer, Fact.DIED_IN_CONTACT)) {
+            epochs.diedInContact(peer.id, now);
+        }
+        if (peer.hasNeverEntered() && isUnreportedCrash(peer, Fact.NEVER_ENTERED)) {
+            epochs.neverEntered(peer.id, now);
+        }
+    }
+
+    /** Each report may install a view without the peer. */
+    private static boolean isUnreportedCrash(Peer peer, Fact fact) {
+        return peer.isMember() && peer.hasCrashed() && peer.markReported(fact, true);
+    }
+
+    /** Submits the waiting blocks to the protocol, as long as it accepts them. They carry this member's ordinal. */
+    public void submitWaiting(int ordinal, long now) {
+        Protocol protocol = epochs.machine();
+        // A machine whose epoch has ended would take blocks that belong to the next one.
+        if (protocol == null || epochs.isEnding()) {
+            return;
+        }
+
+        for (Delivery level : LEVELS) {
+            while (protocol.accepts()) {
+                // A joiner gets only the log, so other messages are not limited.
+                boolean isLogged = level == Delivery.ATOMIC;
+                int maxBytes = isLogged ? pacer.allowedBytes(now) : Block.LIMIT_BYTES;
+                Optional<Block> block = maxBytes == 0 ? Optional.empty() : submissions.take(level, ordinal, maxBytes);
+                if (block.isEmpty()) {
+                    break;
+                }
+                if (isLogged) {
+                    pacer.submitted(block.get().length(), now);
+                }
+                protocol.submit(block.get());
+            }
+        }
+        submissions.settle();
+    }
+
+    /** Releases the early frames. */
+    public void close() {
+        early.close();
+    }
+
+    @Override
+    public void epochBegan(View view, Cause cause) {
+        reportLinks(context.now());
+    }
+
+    @Override
+    public void protocolReplaced(View view) {
+        reportLinks(context.now());
+    }
+}

@@ -1,0 +1,26 @@
+package org.consort.host.kernel.models;
+
+import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Outcome;
+import org.consort.spi.ValueFuture;
+
+/**
+ * Answers the calls of a model's API between two versions of its bundle.
+ *
+ * @param rejection the outcome of the calls that have no result
+ * @param results the last results of the old version, by method name
+ */
+record DetachedApi(Outcome.NotExecuted<?> rejection, Map<String, Object> results) {
+
+    Object call(Method method) {
+        Object result = results.get(method.getName());
+        if (result != null) {
+            return result;
+        } else if (method.getReturnType() != CompletableFuture.class) {
+            throw rejection.exception();
+        }
+        return ValueFuture.failed(rejection);
+    }
+}

@@ -1,0 +1,175 @@
+package org.consort.host.kernel.models;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.consort.Group;
+import org.consort.Outcome;
+import org.consort.host.base.runtime.TimerQueue;
+import org.consort.host.base.wire.ModuleVersion;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.context.MemberContext.Phase;
+import org.consort.host.kernel.log.GroupSnapshot;
+import org.consort.host.kernel.log.LogApplier;
+import org.consort.host.kernel.log.StateMachineLookup;
+import org.consort.host.kernel.ordering.LinearizableReads;
+import org.consort.host.kernel.ordering.VoteAnswers;
+import org.consort.host.kernel.submission.SubmissionQueue;
+
+/** The models of one incarnation of the member: creates their state machines and contexts, and runs their timers. Group's thread. */
+public final class MemberModels {
+
+    private final MemberContext context;
+    private final Group group;
+    private final GroupModels models;
+    private final LogApplier applier;
+    private final SubmissionQueue submissions;
+    private final LinearizableReads reads;
+    private final VoteAnswers votes;
+    private final Map<Integer, ModelContext> contexts = new HashMap<>();
+    private final TimerQueue timers = new TimerQueue();
+    private boolean used;
+    private boolean isRestoring;
+
+    /** Reads a snapshot into state machines. Transfer executor. */
+    public interface Source<T> {
+        T restore(StateMachineLookup machines) throws IOException;
+    }
+
+    public MemberModels(
+            MemberContext context,
+            Group group,
+            GroupModels models,
+            LogApplier applier,
+            SubmissionQueue submissions,
+            LinearizableReads reads,
+            VoteAnswers votes) {
+        this.context = context;
+        this.group = group;
+        this.models = models;
+        this.applier = applier;
+        this.submissions = submissions;
+        this.reads = reads;
+        this.votes = votes;
+    }
+
+    /** Creates the state machines, in the state before any entry. */
+    public void start() {
+        applier.replaceModels(() -> models.machines(this::newContext));
+    }
+
+    /** Makes sure that nothing was restored into the state machines yet, before a snapshot is. */
+    public void renew() {
+        if (used) {
+            timers.clear();
+            start();
+        }
+        used = true;
+    }
+
+    /** Restores new state machines from a local snapshot. Nothing else may use them until one of the callbacks runs. */
+    public <T> void restore(Source<T> source, Consumer<T> then, Consumer<Throwable> failed) {
+        renew();
+        isRestoring = true;
+        StateMachineLookup machines = applier.models();
+        context.executors().transfer().execute(() -> {
+            try {
+                T result = source.restore(machines);
+                context.execute(() -> {
+                    isRestoring = false;
+                    then.accept(result);
+                });
+            } catch (OutOfMemoryError e) {
+                GroupSnapshot.failOutOfMemory(context);
+            } catch (IOException | RuntimeException | Error e) {
+                context.execute(() -> failed.accept(e));
+            }
+        });
+    }
+
+    public boolean isRestoring() {
+        return isRestoring;
+    }
+
+    /** Whether something may have been restored into the state machines. A new group must not begin with that. */
+    public boolean isUsed() {
+        return used;
+    }
+
+    public List<ModelSlot> slots() {
+        return models.slots();
+    }
+
+    /** Records which models the group has. Only a member can tell that it lacks one: others may not have reached the end of the log. */
+    public void followLevels() {
+        for (ModelSlot slot : models.slots()) {
+            // A model whose start is postponed stays disabled until it is installed.
+            boolean isEnabled = applier.levels().has(slot.name())
+                    && (slot.isEnabled() || slot.model().isPresent());
+            if (isEnabled || context.phase() == Phase.MEMBER) {
+                slot.setEnabled(isEnabled);
+            }
+        }
+        // By then, an added model has its first view.
+        context.execute(models::changed);
+    }
+
+    /** Names and wire versions of the models and the host, in the form of {@link ModuleVersion}. */
+    public List<String> versions() {
+        return applier.models().versions().entrySet().stream()
+                .map(each -> new ModuleVersion(each.getKey(), each.getValue()).toString())
+                .toList();
+    }
+
+    /** Creates the context for the state machine that serves this slot from now on. */
+    public ModelContext newContext(int slot, int target) {
+        ModelContext made = new ModelContext(context, group, submissions, reads, votes, this, slot, target);
+        contexts.put(slot, made);
+        return made;
+    }
+
+    /** The context of the state machine that serves this slot. */
+    public ModelContext context(int slot) {
+        return Objects.requireNonNull(contexts.get(slot));
+    }
+
+    /** Why the group's version level does not allow this submission; empty if it does. Any thread. */
+    Optional<Outcome.NotExecuted<?>> levelRefusal(int slot, ByteBuffer payload) {
+        Phase phase = context.phase();
+        if (phase == Phase.JOINING) {
+            // The level is not known yet, and the queue may open at any moment.
+            return Optional.of(
+                    new Outcome.NotExecuted<>(Outcome.Reason.NOT_A_MEMBER, "this node is not in the group yet"));
+        }
+        ModelSlot model = models.slot(slot);
+        if (phase == Phase.OVER || model.version().allows(applier.levels().level(model.name()), payload)) {
+            return Optional.empty();
+        }
+        String why = applier.levels().has(model.name())
+                ? "the group's version level does not allow this operation of model '" + model.name()
+                        + "' yet: upgrade all nodes"
+                : "the group does not have model '" + model.name() + "' yet: install it on all nodes";
+        return Optional.of(
+                new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, why + ", then run 'consort versions raise'"));
+    }
+
+    long appliedIndex() {
+        return applier.lastIndex();
+    }
+
+    public TimerQueue timers() {
+        return timers;
+    }
+
+    /** Runs the timers that are due. */
+    public void deadline(long nowNanos) {
+        timers.fireDue(
+                nowNanos,
+                (slot, token) -> applier.models().alarm(models.slot(slot).target(), token));
+    }
+}

@@ -1,0 +1,310 @@
+package org.consort.host.kernel.modules;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.VoterId;
+import org.consort.spi.MalformedException;
+import org.consort.spi.Slab;
+import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.EpochStart;
+import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolFactory;
+import org.consort.spi.protocol.UndeliveredTail;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Passes the host's calls to a protocol across a {@link ProtocolGuard}. Calls on the hot path allocate nothing. */
+public final class GuardedProtocol implements Protocol {
+
+    private static final Logger LOG = LoggerFactory.getLogger(GuardedProtocol.class);
+
+    private final Protocol protocol;
+    private final ProtocolFactory factory;
+    private final ProtocolGuard guard;
+
+    GuardedProtocol(Protocol protocol, ProtocolFactory factory, ProtocolGuard guard) {
+        this.protocol = protocol;
+        this.factory = factory;
+        this.guard = guard;
+    }
+
+    /** A protocol that can't release its resources must not keep its member from continuing or ending. */
+    public static void logCleanupFailure(Throwable e) {
+        LOG.error("CONSORT-H120 a protocol failed to shut down, and may have leaked memory", e);
+    }
+
+    private void report(Throwable e) {
+        guard.exit();
+        guard.failed(factory, e);
+        if (e instanceof MalformedException) {
+            // The host would take it for a bad frame, and continue.
+            throw new IllegalStateException(
+                    "a protocol may refuse input only in frames and records: " + e.getMessage(), e);
+        }
+    }
+
+    private <T> T call(Supplier<T> method) {
+        guard.enter(factory);
+        try {
+            return Objects.requireNonNull(method.get(), "the protocol returned null");
+        } catch (Exception | Error e) {
+            report(e);
+            throw e;
+        } finally {
+            guard.exit();
+        }
+    }
+
+    private void run(Runnable method) {
+        guard.enter(factory);
+        try {
+            method.run();
+        } catch (Exception | Error e) {
+            report(e);
+            throw e;
+        } finally {
+            guard.exit();
+        }
+    }
+
+    private void decode(Runnable method) {
+        guard.enter(factory);
+        try {
+            method.run();
+        } catch (MalformedException e) {
+            throw e;
+        } catch (Exception | Error e) {
+            report(e);
+            throw e;
+        } finally {
+            guard.exit();
+        }
+    }
+
+    /** An exception does not count as a failure, because the member does not depend on the protocol yet. */
+    @Override
+    public boolean prepare() throws IOException {
+        guard.enter(factory);
+        try {
+            return protocol.prepare();
+        } finally {
+            guard.exit();
+        }
+    }
+
+    @Override
+    public void start(EpochStart start, long nowNanos) {
+        run(() -> protocol.start(start, nowNanos));
+    }
+
+    @Override
+    public boolean accepts() {
+        guard.enter(factory);
+        try {
+            return protocol.accepts();
+        } catch (Exception | Error e) {
+            report(e);
+            throw e;
+        } finally {
+            guard.exit();
+        }
+    }
+
+    @Override
+    public void submit(Block block) {
+        guard.enter(factory);
+        try {
+            protocol.submit(block);
+        } catch (Exception | Error e) {
+            report(e);
+            throw e;
+        } finally {
+            guard.exit();
+        }
+    }
+
+    @Override
+    public void frame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
+        guard.enter(factory);
+        try {
+            protocol.frame(from, slab, offset, length, nowNanos);
+        } catch (MalformedException e) {
+            throw e;
+        } catch (Exception | Error e) {
+            report(e);
+            throw e;
+        } finally {
+            guard.exit();
+        }
+    }
+
+    @Override
+    public void linkUp(MemberId peer, long nowNanos) {
+        run(() -> protocol.linkUp(peer, nowNanos));
+    }
+
+    @Override
+    public void linkDown(MemberId peer, long nowNanos) {
+        run(() -> protocol.linkDown(peer, nowNanos));
+    }
+
+    @Override
+    public void suspect(MemberId peer, boolean suspected, long nowNanos) {
+        run(() -> protocol.suspect(peer, suspected, nowNanos));
+    }
+
+    @Override
+    public void crashed(MemberId peer, long nowNanos) {
+        run(() -> protocol.crashed(peer, nowNanos));
+    }
+
+    @Override
+    public void diedInContact(MemberId peer, long nowNanos) {
+        run(() -> protocol.diedInContact(peer, nowNanos));
+    }
+
+    @Override
+    public void neverEntered(MemberId peer, long nowNanos) {
+        run(() -> protocol.neverEntered(peer, nowNanos));
+    }
+
+    @Override
+    public void admit(Member joiner, long nowNanos) {
+        run(() -> protocol.admit(joiner, nowNanos));
+    }
+
+    @Override
+    public void leave(long nowNanos) {
+        run(() -> protocol.leave(nowNanos));
+    }
+
+    @Override
+    public void changeVoters(List<VoterId> expected, List<VoterId> wanted, long nowNanos) {
+        run(() -> protocol.changeVoters(expected, wanted, nowNanos));
+    }
+
+    @Override
+    public boolean vote(long voteId, ByteBuffer answer) {
+        return call(() -> protocol.vote(voteId, answer));
+    }
+
+    @Override
+    public boolean readIndex(long token, long nowNanos) {
+        return call(() -> protocol.readIndex(token, nowNanos));
+    }
+
+    @Override
+    public boolean checkpoint() {
+        return call(() -> protocol.checkpoint());
+    }
+
+    @Override
+    public void stored(long token, long nowNanos) {
+        run(() -> protocol.stored(token, nowNanos));
+    }
+
+    @Override
+    public void diskFails(String why, long nowNanos) {
+        run(() -> protocol.diskFails(why, nowNanos));
+    }
+
+    @Override
+    public void recovered(Slab slab, int offset, int length) {
+        decode(() -> protocol.recovered(slab, offset, length));
+    }
+
+    @Override
+    public void resume(EpochStart start, Member self, long nowNanos) {
+        decode(() -> protocol.resume(start, self, nowNanos));
+    }
+
+    @Override
+    public void replicas(List<Member> present, long nowNanos) {
+        run(() -> protocol.replicas(present, nowNanos));
+    }
+
+    @Override
+    public Optional<byte[]> snapshotRecord() {
+        return call(() -> protocol.snapshotRecord());
+    }
+
+    @Override
+    public List<byte[]> recordsToKeep() {
+        return call(() -> protocol.recordsToKeep());
+    }
+
+    @Override
+    public void deadline(long nowNanos) {
+        run(() -> protocol.deadline(nowNanos));
+    }
+
+    @Override
+    public long nextDeadlineNanos() {
+        guard.enter(factory);
+        try {
+            return protocol.nextDeadlineNanos();
+        } catch (Exception | Error e) {
+            report(e);
+            throw e;
+        } finally {
+            guard.exit();
+        }
+    }
+
+    @Override
+    public void burstEnd(long nowNanos) {
+        guard.enter(factory);
+        try {
+
+            protocol.burstEnd(nowNanos);
+        } catch (Exception | Error e) {
+            report(e);
+            throw e;
+        } finally {
+            guard.exit();
+        }
+    }
+
+    @Override
+    public List<Block> stop() {
+        return guard.isClosed() ? List.of() : call(() -> protocol.stop());
+    }
+
+    @Override
+    public UndeliveredTail salvage() {
+        return call(() -> protocol.salvage());
+    }
+
+    @Override
+    public void close() {
+        if (guard.isClosed()) {
+            return;
+        }
+        guard.enter(factory);
+        try {
+            protocol.close();
+        } catch (Exception | Error e) {
+            logCleanupFailure(e);
+        } finally {
+            guard.exit();
+        }
+    }
+
+    @Override
+    public Optional<MemberId> leader(View view) {
+        return call(() -> protocol.leader(view));
+    }
+
+    @Override
+    public Map<String, String> statistics() {
+        return call(() -> protocol.statistics());
+    }
+}

@@ -1,0 +1,93 @@
+package org.consort.host.kernel.modules;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.spi.Settings;
+import org.consort.spi.WireVersion;
+import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.protocol.ProtocolFactory;
+
+/** A protocol's factory that is asked for each constant only once, at a time when its failure does no harm. Thread-safe. */
+public final class InstalledProtocol implements ProtocolFactory {
+
+    private final ProtocolFactory factory;
+    private final String origin;
+    private final String type;
+    private final WireVersion wire;
+    private final boolean isDeterministic;
+    private final Map<Map<String, String>, Boolean> durability = new ConcurrentHashMap<>();
+
+    /** @param origin its bundle or class, for operators */
+    public InstalledProtocol(ProtocolFactory factory, String origin) {
+        this.factory = factory;
+        this.origin = origin;
+        this.type = Objects.requireNonNull(factory.type(), "type");
+        this.wire = Objects.requireNonNull(factory.wire(), "wire");
+        this.isDeterministic = factory.isDeterministic();
+    }
+
+    /** Names a protocol and its origin, for operators. */
+    public static String describe(ProtocolFactory factory) {
+        String origin = factory instanceof InstalledProtocol installed
+                ? installed.origin
+                : "class " + factory.getClass().getName();
+        return "protocol '" + factory.type() + "' (" + origin + ")";
+    }
+
+    /** Says why an instance could not be created or {@linkplain Protocol#prepare prepared}, for operators. */
+    public static String describeFailure(ProtocolFactory factory, Throwable e) {
+        boolean isRefusal = e.getClass() == IOException.class || e.getClass() == IllegalArgumentException.class;
+        return describe(factory) + " can't be created: " + (isRefusal ? e.getMessage() : e);
+    }
+
+    /** The factory as its module provides it. */
+    public static ProtocolFactory unwrap(ProtocolFactory factory) {
+        return factory instanceof InstalledProtocol installed ? installed.factory : factory;
+    }
+
+    @Override
+    public String type() {
+        return type;
+    }
+
+    @Override
+    public WireVersion wire() {
+        return wire;
+    }
+
+    @Override
+    public void validate(Settings settings, View view) {
+        factory.validate(settings, view);
+    }
+
+    /** Holds no lock while it asks, because the factory may hang. */
+    @Override
+    public boolean isDurable(Settings settings) {
+        Boolean known = durability.get(settings.values());
+        if (known == null) {
+            known = factory.isDurable(settings);
+            durability.put(settings.values(), known);
+        }
+        return known;
+    }
+
+    @Override
+    public boolean isDeterministic() {
+        return isDeterministic;
+    }
+
+    @Override
+    public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
+        return factory.create(settings, self, context);
+    }
+
+    @Override
+    public String toString() {
+        return describe(this);
+    }
+}

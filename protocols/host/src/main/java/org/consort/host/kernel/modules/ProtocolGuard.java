@@ -1,0 +1,140 @@
+package org.consort.host.kernel.modules;
+
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.spi.Settings;
+import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.protocol.ProtocolFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The boundary between one member and the code of its protocols. Every call in either direction crosses it. So it can tell which protocol has
+ * thrown an exception or hangs, and can keep a hung thread from ever returning to the host. See {@code docs/internals/adr/0062-faulty-protocols.md}.
+ *
+ * <p>Group's thread, except for the methods that are marked for the watchdog.
+ */
+public final class ProtocolGuard {
+
+    private final BiConsumer<ProtocolFactory, Throwable> onFailure;
+
+    /** Odd while the thread is in a protocol's code. Writing it publishes the member's state, and the next two fields, to the watchdog. */
+    private final AtomicLong crossings = new AtomicLong();
+
+    /** Counts the calls of protocols, and their deliveries. */
+    private long progress;
+
+    private @Nullable ProtocolFactory running;
+    private volatile boolean isFenced;
+    private boolean isClosed;
+    private long sampledCrossings;
+    private long sampledProgress;
+
+    /** @param onFailure receives each exception that comes out of a running protocol, before it is rethrown */
+    public ProtocolGuard(BiConsumer<ProtocolFactory, Throwable> onFailure) {
+        this.onFailure = onFailure;
+    }
+
+    /**
+     * Has a factory check its settings.
+     *
+     * @throws IllegalArgumentException if it refuses them, or fails in any other way
+     */
+    public void validate(ProtocolFactory factory, Settings settings, View view) {
+        enter(factory);
+        try {
+            factory.validate(settings, view);
+            // An InstalledProtocol remembers the answer, so no later call can fail.
+            factory.isDurable(settings);
+        } catch (IllegalArgumentException e) {
+            throw e;
+        } catch (Exception | Error e) {
+            throw new IllegalArgumentException(
+                    InstalledProtocol.describe(factory) + " failed to check its settings: " + e, e);
+        } finally {
+            exit();
+        }
+    }
+
+    /** Creates a protocol that the member needs. An exception counts as a failure of the protocol. */
+    public Protocol create(ProtocolFactory factory, Settings settings, MemberId self, ProtocolContext context) {
+        try {
+            return prepare(factory, settings, self, context);
+        } catch (Exception | Error e) {
+            failed(factory, e);
+            throw e;
+        }
+    }
+
+    /** Creates a protocol that the member can do without. */
+    public Protocol prepare(ProtocolFactory factory, Settings settings, MemberId self, ProtocolContext context) {
+        enter(factory);
+        try {
+            Protocol made = factory.create(settings, self, new GuardedContext(context, factory, this));
+            return factory instanceof ProtocolStandIn ? made : new GuardedProtocol(made, factory, this);
+        } finally {
+            exit();
+        }
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    void failed(ProtocolFactory factory, Throwable cause) {
+        onFailure.accept(factory, cause);
+    }
+
+    /** The host calls a protocol, or returns from one of its deliveries. */
+    void enter(ProtocolFactory factory) {
+        if (isClosed) {
+            throw new IllegalStateException("the protocol has lost its thread");
+        }
+        progress++;
+        reenter(factory);
+    }
+
+    /** The host returns to a protocol. */
+    void reenter(ProtocolFactory factory) {
+        running = factory;
+        crossings.setRelease(crossings.getPlain() | 1);
+    }
+
+    /** A protocol returns to the host, or calls it. As in Dekker's algorithm, either this sees the fence, or {@link #fence} sees the crossing. */
+    void exit() {
+        crossings.set((crossings.getPlain() | 1) + 1);
+        while (isFenced) {
+            crossings.set(crossings.getPlain() | 1);
+            Thread.interrupted();
+            LockSupport.park(this);
+        }
+    }
+
+    /** The protocol that has neither returned nor delivered since the last sample, unless it waits for the host. Watchdog. */
+    public Optional<ProtocolFactory> sample() {
+        long now = crossings.get();
+        boolean isStuck = progress == sampledProgress && (now % 2 == 1 || now != sampledCrossings);
+        sampledCrossings = now;
+        sampledProgress = progress;
+        return isStuck ? Optional.ofNullable(running) : Optional.empty();
+    }
+
+    /**
+     * Stops the thread forever when it next leaves a protocol. Watchdog.
+     *
+     * @return true if it is in one now. The caller then owns the member
+     */
+    public boolean fence() {
+        isFenced = true;
+        return crossings.get() % 2 == 1;
+    }
+
+    /** Refuses all further calls of protocols, which could block the watchdog too. Watchdog, once it owns the member. */
+    public void close() {
+        isClosed = true;
+    }
+}

@@ -1,0 +1,117 @@
+package org.consort.host.kernel.modules;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.spi.Settings;
+import org.consort.spi.Slab;
+import org.consort.spi.WireVersion;
+import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.EpochStart;
+import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.protocol.ProtocolFactory;
+
+/**
+ * Stands in for a protocol while its bundle is updated: a member may enter an epoch with it, and takes part in that
+ * epoch only once the next version is installed.
+ *
+ * @param type of the protocol that it stands in for
+ * @param wire the wire version that the removed version used
+ */
+public record ProtocolStandIn(String type, WireVersion wire) implements ProtocolFactory {
+
+    /** The next version validates them. */
+    @Override
+    public void validate(Settings settings, View view) {}
+
+    @Override
+    public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
+        return new Machine();
+    }
+
+    /**
+     * Keeps an epoch's initial state for the next version. To members that have started the epoch, this one seems to do
+     * nothing: it has acknowledged nothing, so there is nothing that it could forget. The {@link
+     * org.consort.host.kernel.membership.ProtocolDriver} keeps the frames for it.
+     */
+    public static final class Machine implements Protocol {
+
+        private Optional<EpochStart> kept = Optional.empty();
+
+        /** What the next version starts with; its blocks are retained for the caller. */
+        public EpochStart handOver() {
+            EpochStart epochStart = kept.orElseThrow();
+            kept = Optional.empty();
+            return epochStart;
+        }
+
+        @Override
+        public void start(EpochStart epochStart, long nowNanos) {
+            epochStart.pending().forEach(block -> block.slab().retain());
+            kept = Optional.of(epochStart);
+        }
+
+        @Override
+        public boolean accepts() {
+            return false;
+        }
+
+        @Override
+        public void submit(Block block) {
+            throw new IllegalStateException("a protocol that is being replaced accepts no blocks");
+        }
+
+        @Override
+        public void frame(MemberId from, Slab slab, int offset, int length, long nowNanos) {}
+
+        @Override
+        public void linkUp(MemberId peer, long nowNanos) {}
+
+        @Override
+        public void linkDown(MemberId peer, long nowNanos) {}
+
+        @Override
+        public void suspect(MemberId peer, boolean suspected, long nowNanos) {}
+
+        @Override
+        public void crashed(MemberId peer, long nowNanos) {}
+
+        @Override
+        public void admit(Member joiner, long nowNanos) {}
+
+        @Override
+        public void leave(long nowNanos) {}
+
+        @Override
+        public void deadline(long nowNanos) {}
+
+        @Override
+        public long nextDeadlineNanos() {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
+        public void burstEnd(long nowNanos) {}
+
+        @Override
+        public List<Block> stop() {
+            List<Block> pending = kept.map(EpochStart::pending).orElse(List.of());
+            kept = Optional.empty();
+            return pending;
+        }
+
+        @Override
+        public void close() {
+            stop().forEach(block -> block.slab().release());
+        }
+
+        @Override
+        public Map<String, String> statistics() {
+            return Map.of();
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package org.consort.host.kernel.peers;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.consort.MemberId;
+import org.consort.host.base.metrics.FlightRecorder;
+import org.consort.host.base.metrics.GroupCounters.Count;
+import org.consort.host.base.wire.FrameKind;
+import org.consort.host.kernel.context.HostSettings;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides which members are suspected: those that are silent (see {@link SilenceDetector}), those that the protocol complains about, those that a model
+ * ejected and that did not leave by themselves, and those that say that they suspect this member. The last rule makes suspicion symmetric,
+ * so that a group in which not every member hears every other ends in one stable view, and not in two coordinators that undo each other's
+ * work. A member reports only what it has seen itself: otherwise two members would keep each other's suspicion alive forever. Group's
+ * thread.
+ */
+public final class FailureDetector {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FailureDetector.class);
+    private static final int NOTICE_LIMIT = 1 << 10;
+
+    private final MemberContext context;
+    private final Peers peers;
+    private final FrameSender sender;
+    private final SilenceDetector silence;
+    private final long complaintNanos;
+    private final long noticeNanos;
+    private boolean noticed;
+    private long nextNoticeNanos;
+
+    public FailureDetector(MemberContext context, Peers peers, FrameSender sender, SilenceDetector silence) {
+        this.context = context;
+        this.peers = peers;
+        this.sender = sender;
+        this.silence = silence;
+        HostSettings.Timing timing = context.settings().timing();
+        this.complaintNanos = timing.suspicionNanos();
+        this.noticeNanos = timing.heartbeatNanos();
+    }
+
+    /** The failure detector has started or stopped suspecting a member. */
+    public void changed(MemberId member, boolean suspected, String why) {
+        LOG.info("group={} member={} suspected={} why=\"{}\"", context.name(), member, suspected, why);
+        FlightRecorder.suspicion(context.name(), member, suspected, why);
+        if (suspected) {
+            context.counters().add(Count.SUSPICIONS);
+        }
+        context.status().suspected(member, suspected, why);
+        nextNoticeNanos = Long.MIN_VALUE;
+        peers.markDirty();
+    }
+
+    /** The protocol can't work with a member that is not silent. */
+    public void complain(MemberId member, String why, long nowNanos) {
+        Peer peer = peers.find(member);
+        // A member that announced a pause does nothing for a while, and needs some time when it is back.
+        if (peer != null && peer.isMember() && !silence.isInGracePeriod(member, nowNanos)) {
+            if (peer.complaintUntilNanos <= nowNanos) {
+                LOG.info("group={} member={} suspected=true why=\"{}\"", context.name(), member, why);
+                context.counters().add(Count.COMPLAINTS);
+                context.status().suspected(member, true, why);
+            }
+            peer.complaintUntilNanos = nowNanos + complaintNanos;
+            peers.markDirty();
+        }
+    }
+
+    /** Another member reports which members it suspects. */
+    public void onNotice(Peer from, ByteReader in, long nowNanos) {
+        int count = in.count(Integer.MAX_VALUE, Integer.BYTES + Long.BYTES);
+        if (count > NOTICE_LIMIT) {
+            throw new MalformedException("a notice of " + count + " suspects");
+        }
+        List<MemberId> suspects = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            suspects.add(in.getId());
+        }
+        in.atEnd();
+        long untilNanos = nowNanos + 4 * noticeNanos;
+        from.accusesUsUntilNanos = suspects.contains(context.self()) ? untilNanos : Long.MIN_VALUE;
+        if (!suspects.isEmpty()) {
+            from.disputedUntilNanos = untilNanos;
+        }
+        for (MemberId suspect : suspects) {
+            Peer peer = peers.find(suspect);
+            if (peer != null) {
+                peer.disputedUntilNanos = untilNanos;
+            }
+        }
+        peers.markDirty();
+    }
+
+    /** A node announces that it will be silent for this long. It is not suspected meanwhile, up to {@code pause.limit.ms}. */
+    public void pauseAnnounced(Peer peer, long askedNanos, long nowNanos) {
+        long most = context.settings().timing().pauseLimitNanos();
+        silence.announced(peer.id, Math.max(0, Math.min(most, askedNanos)), nowNanos);
+    }
+
+    /** At every tick: expires complaints, and repeats notices, which may be lost. */
+    public void tick(long nowNanos) {
+        peers.markDirty();
+        if (nowNanos < nextNoticeNanos) {
+            return;
+        }
+        nextNoticeNanos = nowNanos + noticeNanos;
+        List<Peer> suspects = peers.members().stream()
+                .filter(peer -> isSuspectedLocally(peer, nowNanos))
+                .toList();
+        if (suspects.isEmpty() && !noticed) {
+            return;
+        }
+        noticed = !suspects.isEmpty();
+        ByteWriter body = new ByteWriter().putInt(suspects.size());
+        suspects.forEach(peer -> body.putId(peer.id));
+        sender.toMembers(FrameKind.SUSPECT, body, nowNanos);
+    }
+
+    /** Whether the protocol has to treat this member as gone. */
+    public boolean suspects(Peer peer, long nowNanos) {
+        return isSuspectedLocally(peer, nowNanos)
+                || peer.accusesUsUntilNanos > nowNanos && !silence.isInGracePeriod(peer.id, nowNanos);
+    }
+
+    private boolean isSuspectedLocally(Peer peer, long nowNanos) {
+        SilenceDetector.Liveness sign = peer.sign;
+        return peer.refusesConnections()
+                || sign != null && sign.isSuspected()
+                || peer.complaintUntilNanos > nowNanos
+                || peer.isEjectionOverdue(nowNanos);
+    }
+}

@@ -1,9 +1,0 @@
-/**
- * Resolves a network partition: one side yields and rejoins. It first saves its state in a rescue file.
- *
- * <p>Read {@link org.consort.host.merge.PartitionMerge} first.
- */
-@NullMarked
-package org.consort.host.merge;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * Accepts submissions from any thread, packs them into blocks for the protocol, and returns their outcomes.
- *
- * <p>Read {@link org.consort.host.submission.SubmissionQueue} first.
- */
-@NullMarked
-package org.consort.host.submission;
-
-import org.jspecify.annotations.NullMarked;

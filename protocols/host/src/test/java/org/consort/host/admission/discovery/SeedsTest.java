@@ -1,0 +1,76 @@
+package org.consort.host.admission.discovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.consort.host.admission.policy.Unheard;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
+import org.junit.jupiter.api.Test;
+
+class SeedsTest {
+
+    private final Seeds seeds = new Seeds(() -> List.of("127.0.0.1:7800"), "a", 0);
+
+    /** Like localhost where the node listens at 127.0.0.1. */
+    @Test
+    void the_first_seed_may_be_this_node_under_another_name() {
+        seeds.configure(List.of("localhost:7800"), Map.of());
+        seeds.newRound();
+        seeds.refused("localhost:7800", ConnectFailure.SELF, "this node");
+
+        assertTrue(seeds.isFirst());
+    }
+
+    @Test
+    void a_node_that_has_told_another_one_that_it_founds_nothing_waits_for_the_next_round() {
+        seeds.configure(List.of("127.0.0.1:7800", "b:7800"), Map.of());
+        seeds.newRound();
+        seeds.refused("b:7800", ConnectFailure.SILENT, "no route");
+        assertEquals(false, haveAllAnswered());
+        assertEquals(false, seeds.mayFound());
+
+        seeds.refused("b:7800", ConnectFailure.NOBODY, "");
+        assertEquals(false, haveAllAnswered());
+
+        seeds.newRound();
+        seeds.refused("b:7800", ConnectFailure.NOBODY, "");
+        assertEquals(true, haveAllAnswered());
+    }
+
+    /** Containers return at other addresses each time. */
+    @Test
+    void addresses_of_nodes_that_are_gone_make_room_for_others() {
+        seeds.configure(List.of("127.0.0.1:7800"), Map.of());
+        List<String> gone = IntStream.range(0, 300)
+                .mapToObj(i -> "10.0.0.1:" + (10_000 + i))
+                .toList();
+        gone.forEach(seeds::addCandidate);
+        for (int round = 0; round < 10; round++) {
+            seeds.newRound();
+            gone.forEach(address -> seeds.refused(address, ConnectFailure.NOBODY, ""));
+        }
+
+        assertTrue(seeds.addCandidate("10.0.0.2:7800").isPresent());
+        assertTrue(seeds.at("127.0.0.1:7800").isPresent());
+    }
+
+    @Test
+    void found_always_is_not_suggested_once_another_node_has_answered() {
+        seeds.configure(List.of("127.0.0.1:7800", "b:7800", "c:7800"), Map.of());
+        seeds.newRound();
+        seeds.refused("b:7800", ConnectFailure.SILENT, "no route");
+        assertTrue(seeds.lostStateAdvice().contains("found=always"));
+
+        seeds.at("c:7800").orElseThrow().update(Seeds.Status.NOT_IN, "c is not in the group either");
+
+        assertEquals(false, seeds.lostStateAdvice().contains("found=always"));
+    }
+
+    private boolean haveAllAnswered() {
+        return seeds.unheard(Set.of(), Set.of()).equals(Unheard.NOBODY);
+    }
+}

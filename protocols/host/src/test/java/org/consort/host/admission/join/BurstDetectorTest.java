@@ -1,0 +1,55 @@
+package org.consort.host.admission.join;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class BurstDetectorTest {
+
+    private static final long MIB = 1 << 20;
+    private static final long SUSPICION_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final int BLOCK_BYTES = 1 << 16;
+
+    private BurstDetector detector = new BurstDetector(256 * MIB, SUSPICION_NANOS, 0);
+    private long nowNanos;
+
+    @Test
+    void a_burst_that_fits_the_recent_log_is_kept() {
+        assertEquals(0, write(256, 5000));
+    }
+
+    @Test
+    void a_rate_at_which_the_log_covers_a_suspicion_timeout_is_kept_forever() {
+        detector = new BurstDetector(2048 * MIB, SUSPICION_NANOS, 0);
+
+        assertEquals(0, write(50_000, 1000));
+    }
+
+    @Test
+    void a_small_log_is_kept_while_copying_is_cheap() {
+        detector = new BurstDetector(MIB, SUSPICION_NANOS, 0);
+
+        assertEquals(0, write(5000, 100));
+    }
+
+    @Test
+    void a_long_burst_is_not_kept_but_what_follows_it_is() {
+        assertTrue(write(5000, 700) > 4600 * MIB);
+
+        nowNanos += TimeUnit.MILLISECONDS.toNanos(10);
+
+        assertEquals(0, write(1000, 50));
+    }
+
+    /** Returns how many bytes arrived during an overflow. */
+    private long write(long mebibytes, long mebibytesPerSecond) {
+        long overflowed = 0;
+        for (long bytes = 0; bytes < mebibytes * MIB; bytes += BLOCK_BYTES) {
+            nowNanos += TimeUnit.SECONDS.toNanos(BLOCK_BYTES) / (mebibytesPerSecond * MIB);
+            overflowed += detector.overflows(BLOCK_BYTES, nowNanos) ? BLOCK_BYTES : 0;
+        }
+        return overflowed;
+    }
+}

@@ -1,0 +1,40 @@
+package org.consort.host.admission.policy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import org.consort.host.admission.policy.MemberEnd.Fate;
+import org.consort.host.admission.policy.MemberEnd.Request;
+import org.consort.host.kernel.context.End;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MemberEndTest {
+
+    /** Covers every combination. */
+    @ParameterizedTest
+    @CsvSource({
+        // cause, a trusted state, a distrusted one, a distrusted one that the others have taken over
+        "LEFT, KEEP, RESCUE, DROP",
+        "EXCLUDED, KEEP, RESCUE, DROP",
+        "RENEWED, KEEP, RESCUE, DROP",
+        "MOVED, KEEP, RESCUE, DROP",
+        "PROTOCOL_FAILED, KEEP, RESCUE, DROP",
+        "EJECTED, KEEP_FOR_FULL_TRANSFER, RESCUE, DROP",
+        "DIVERGED, RESCUE, RESCUE, RESCUE",
+        "FAILED, RESCUE, RESCUE, RESCUE"
+    })
+    void a_sound_state_is_dropped_only_on_request(End cause, Fate trusted, Fate distrusted, Fate handedOver) {
+        assertEquals(List.of(trusted, trusted, distrusted, handedOver), fates(cause, Request.NONE));
+        assertEquals(List.of(trusted, trusted, distrusted, handedOver), fates(cause, Request.SUSPEND));
+        assertEquals(List.of(Fate.DROP, Fate.DROP, Fate.DROP, Fate.DROP), fates(cause, Request.LEAVE));
+    }
+
+    private static List<Fate> fates(End cause, Request request) {
+        return List.of(
+                new MemberEnd(cause, request, false, false).fate(),
+                new MemberEnd(cause, request, false, true).fate(),
+                new MemberEnd(cause, request, true, false).fate(),
+                new MemberEnd(cause, request, true, true).fate());
+    }
+}

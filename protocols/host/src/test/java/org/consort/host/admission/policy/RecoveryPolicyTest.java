@@ -1,0 +1,262 @@
+package org.consort.host.admission.policy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.consort.Force;
+import org.consort.View;
+import org.consort.host.admission.policy.RecoveryPolicy.Action;
+import org.consort.host.admission.policy.RecoveryPolicy.Decision;
+import org.consort.host.base.wire.ForceFrame.Offer;
+import org.consort.host.base.wire.StateCopy;
+import org.consort.host.base.wire.StateCopy.Kind;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RecoveryPolicyTest {
+
+    private static final List<String> NAMES = List.of("a", "b", "c");
+
+    /** Node a has applied 100 entries and stored 110. Node b has applied more, but can't read its log. */
+    @ParameterizedTest
+    @CsvSource({"105, 1, a", "110, 1, a", "111, 1, b", "105, 2, b", "100, 2, a"})
+    void an_unread_log_prevails_only_if_no_readable_one_has_its_state(long index, long timeline, String winner) {
+        Offer readable = offer(100, List.of(1L, 110L), 110, 1);
+        Offer unread = offer(index, List.of(), index, timeline);
+
+        assertEquals(winner, forced(readable, unread));
+    }
+
+    @Test
+    void an_unread_log_never_prevails_over_a_node_that_has_applied_more() {
+        assertEquals(
+                "b",
+                forced(
+                        offer(106, List.of(2L, 108L), 108, 2),
+                        offer(100, List.of(2L, 110L), 110, 1),
+                        offer(105, List.of(), 105, 2)));
+    }
+
+    private static Offer offer(long index, List<Long> tail, long lastIndex, long timeline) {
+        StateCopy copy = new StateCopy(Kind.LOG, true, 1, 1, index, tail, Optional.empty());
+        return new Offer(0, copy, lastIndex, timeline, false, tail.isEmpty(), "");
+    }
+
+    /** The node that continues if the operator insists at node a. */
+    private static String forced(Offer... offers) {
+        Map<String, StateCopy> copies = new HashMap<>();
+        for (int i = 0; i < offers.length; i++) {
+            copies.put(NAMES.get(i), offers[i].rankAmong(List.of(offers)));
+        }
+        String node = RecoveryPolicy.decide(
+                        "a", copies.remove("a"), copies, Unheard.NOBODY, Optional.of(Force.EVEN_IF_ORDERING))
+                .node();
+        return node.isEmpty() ? "a" : node;
+    }
+
+    /** Node b decides, and a has answered. The columns: b's copy, a's copy, what is unheard, the force, and the action. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        FOUNDER               | NONE                       |                 |                  | FOUND
+        FOUNDER               | NONE                       | c               |                  | WAIT
+        FOUNDER               | NONE                       | SILENT_SEED     |                  | WAIT
+        FOUNDER               | NONE                       | UNKNOWN_MEMBERS |                  | WAIT
+        FOUNDER               | NONE                       | LAST_VIEW_LOST  |                  | WAIT
+        FOUNDER               | NONE                       | c               | IF_BLOCKED       | FOUND
+        FOUNDER               | FOUNDER                    |                 |                  | JOIN
+        FOUNDER               | RETAINED                   |                 | IF_BLOCKED       | JOIN
+        FOUNDER               | LOG                        |                 | IF_BLOCKED       | JOIN
+        NONE                  | NONE                       |                 |                  | WAIT
+        NONE                  | BLOCKED                    | c               |                  | JOIN
+        RETAINED              | FOUNDER                    | SILENT_SEED     |                  | CONTINUE
+        RETAINED              | NONE                       | TOO_FEW_NODES   |                  | WAIT
+        RETAINED              | NONE                       | c               |                  | WAIT
+        RETAINED              | NONE                       | c               | IF_BLOCKED       | CONTINUE
+        RETAINED              | RETAINED                   |                 |                  | JOIN
+        RETAINED index=2      | RETAINED                   |                 |                  | CONTINUE
+        RETAINED tail=2       | RETAINED                   |                 |                  | CONTINUE
+            RETAINED tail=2       | RETAINED index=9           |                 |                  | JOIN
+            RETAINED tail=2       | RETAINED index=9           | c               | IF_BLOCKED       | CONTINUE
+            RETAINED index=9      | RETAINED tail=2            | c               | IF_BLOCKED       | JOIN
+            RETAINED index=9      | RETAINED forces=1          |                 | IF_BLOCKED       | JOIN
+        RETAINED              | ACTIVE                     |                 | IF_BLOCKED       | JOIN
+        RETAINED              | ACTIVE                     |                 | EVEN_IF_ORDERING | CONTINUE
+        BLOCKED               | RETAINED                   |                 |                  | CONTINUE
+        BLOCKED               | RETAINED index=2           |                 |                  | JOIN
+        BLOCKED               | RETAINED index=2           | c               |                  | WAIT
+        BLOCKED               | LOG                        |                 |                  | WAIT
+        BLOCKED durable       | NONE                       |                 |                  | WAIT
+        BLOCKED durable       | LOG                        |                 |                  | WAIT
+        ACTIVE durable        | LOG                        |                 |                  | CONTINUE
+        BLOCKED               | BLOCKED                    | c               | IF_BLOCKED       | CONTINUE
+        BLOCKED index=9       | BLOCKED tail=2             |                 | IF_BLOCKED       | JOIN
+        LOG tail=9            | LOG epoch=2                |                 | IF_BLOCKED       | JOIN
+        BLOCKED               | ACTIVE                     |                 | IF_BLOCKED       | REFUSE
+        BLOCKED               | ACTIVE                     |                 | EVEN_IF_ORDERING | CONTINUE
+        LOG                   | NONE                       |                 |                  | WAIT
+        LOG                   | ACTIVE                     |                 |                  | JOIN
+        LOG                   | ACTIVE line=2              |                 |                  | REFUSE
+        LOG                   | ACTIVE forces=1            |                 |                  | REFUSE
+        LOG forces=1          | ACTIVE forces=1 line=2     |                 |                  | REFUSE
+        LOG forces=2          | ACTIVE forces=1            |                 |                  | REFUSE
+        ACTIVE size=3 durable | BLOCKED size=1 forces=1    |                 |                  | REFUSE
+        BLOCKED size=3        | ACTIVE size=1              |                 |                  | JOIN
+        ACTIVE size=1         | ACTIVE size=2              |                 |                  | JOIN
+        ACTIVE size=1         | ACTIVE size=2 minorities=2 |                 |                  | CONTINUE
+        ACTIVE size=1         | ACTIVE size=2 entries=0    |                 |                  | CONTINUE
+        ACTIVE size=1         | ACTIVE size=2 origin=2     |                 |                  | REFUSE
+        ACTIVE size=1         | ACTIVE size=2 origin=2 forces=1 |                 |                  | REFUSE
+        """)
+    void the_table(String own, String other, String unheard, Force force, Action expected) {
+        Unheard missing = Unheard.NOBODY;
+        if (unheard != null) {
+            missing = NAMES.contains(unheard)
+                    ? new Unheard(Set.of(unheard), Set.of())
+                    : new Unheard(Set.of(), Set.of(Unheard.Doubt.valueOf(unheard)));
+        }
+        assertEquals(
+                expected,
+                RecoveryPolicy.decide("b", copy(own), Map.of("a", copy(other)), missing, Optional.ofNullable(force))
+                        .action());
+    }
+
+    /** Every combination of three copies, with each of the six directions between the nodes working or not. */
+    @Test
+    void at_most_one_of_three_nodes_starts_the_group_and_no_entry_is_discarded() {
+        List<StateCopy> copies = Stream.of(
+                        "NONE",
+                        "FOUNDER",
+                        "RETAINED",
+                        "RETAINED index=3",
+                        "LOG",
+                        "LOG index=3",
+                        "BLOCKED index=2",
+                        "BLOCKED index=2 durable")
+                .map(RecoveryPolicyTest::copy)
+                .toList();
+        for (int i = 0; i < 8 * 8 * 8; i++) {
+            List<StateCopy> nodes = List.of(copies.get(i % 8), copies.get(i / 8 % 8), copies.get(i / 64));
+            // Members of one side decide as one.
+            for (int heard = 0;
+                    heard < 64 && nodes.stream().filter(StateCopy::isMember).count() < 2;
+                    heard++) {
+                check(nodes, heard);
+            }
+        }
+    }
+
+    private static void check(List<StateCopy> nodes, int heard) {
+        long newest = nodes.stream().mapToLong(StateCopy::index).max().orElseThrow();
+        boolean anyDurable = nodes.stream().anyMatch(StateCopy::isDurable);
+        int starters = 0;
+        for (int node = 0; node < 3; node++) {
+            Action action = decide(nodes, node, heard >> 2 * node & 3).action();
+            if (action == Action.FOUND || action == Action.CONTINUE) {
+                starters++;
+                assertEquals(newest, nodes.get(node).index(), nodes::toString);
+                assertFalse(anyDurable, nodes::toString);
+            }
+        }
+        assertTrue(starters <= 1, nodes::toString);
+        // A member with older state yields first, and then its copy is a retained one.
+        boolean mustYield = nodes.stream().anyMatch(copy -> copy.isMember() && copy.index() < newest);
+        if (heard == 63 && !anyDurable && !mustYield && !nodes.stream().allMatch(StateCopy.NONE::equals)) {
+            assertEquals(1, starters, nodes::toString);
+        }
+    }
+
+    private static Decision decide(List<StateCopy> nodes, int node, int heard) {
+        Map<String, StateCopy> others = new HashMap<>();
+        Set<String> unheard = new TreeSet<>();
+        for (int step = 1; step <= 2; step++) {
+            int other = (node + step) % 3;
+            if ((heard & step) == 0) {
+                unheard.add(NAMES.get(other));
+            } else {
+                others.put(NAMES.get(other), nodes.get(other));
+            }
+        }
+        return RecoveryPolicy.decide(
+                NAMES.get(node), nodes.get(node), others, new Unheard(unheard, Set.of()), Optional.empty());
+    }
+
+    @Test
+    void no_copy_defers_if_one_without_a_tail_would_then_prevail() {
+        StateCopy own = copy("RETAINED index=10");
+        StateCopy longer = copy("RETAINED index=5 tail=2");
+        for (int index : new int[] {4, 5, 6}) {
+            StateCopy hung = new StateCopy(Kind.RETAINED, false, own.line(), own.epoch(), index);
+            assertEquals(
+                    index <= 5,
+                    RecoveryPolicy.longerLog(own, own.tail(), Map.of("a", longer, "c", hung))
+                            .isPresent());
+        }
+    }
+
+    @Test
+    void two_sides_never_both_yield_and_of_one_group_in_memory_one_does() {
+        List<String> sides = new ArrayList<>(List.of("ACTIVE size=1", "BLOCKED size=1"));
+        for (String variant :
+                List.of("size=2", "forces=1", "entries=0", "minorities=2", "number=2", "origin=2", "durable")) {
+            sides.addAll(sides.stream().map(side -> side + " " + variant).toList());
+        }
+        List<StateCopy> others =
+                sides.stream().map(side -> copy(side + " digest=2")).toList();
+        for (StateCopy one : sides.stream().map(RecoveryPolicyTest::copy).toList()) {
+            for (StateCopy other : others) {
+                boolean first = RecoveryPolicy.decide(one, "b", other).yields();
+                boolean second = RecoveryPolicy.decide(other, "a", one).yields();
+                boolean isOneGroup = one.side().orElseThrow().origin()
+                        == other.side().orElseThrow().origin();
+                assertFalse(first && one.isDurable(), one::toString);
+                assertTrue(
+                        first != second || !first && (!isOneGroup || one.isDurable() || other.isDurable()),
+                        () -> one + " " + other);
+            }
+        }
+    }
+
+    /** A kind, followed by the values that differ from the defaults. A copy with a size has a side. */
+    private static StateCopy copy(String text) {
+        List<String> words = Arrays.asList(text.split("[ =]"));
+        Kind kind = Kind.valueOf(words.get(0));
+        if (kind == Kind.NONE || kind == Kind.FOUNDER) {
+            return kind == Kind.NONE ? StateCopy.NONE : StateCopy.FOUNDER;
+        }
+        long line = View.siblingLine(0, (long) value(words, "line") << 32);
+        for (int i = 0; words.contains("forces") && i < value(words, "forces"); i++) {
+            line = View.forcedLine(line, (long) value(words, "line") << 32);
+        }
+        StateCopy.Side side = new StateCopy.Side(
+                value(words, "origin"),
+                value(words, "entries"),
+                value(words, "digest"),
+                value(words, "minorities"),
+                value(words, "number"),
+                value(words, "size"),
+                0);
+        return new StateCopy(
+                kind,
+                kind == Kind.LOG || words.contains("durable"),
+                line,
+                value(words, "epoch"),
+                value(words, "index"),
+                List.of((long) value(words, "tail")),
+                Optional.of(side).filter(any -> words.contains("size")));
+    }
+
+    private static int value(List<String> words, String name) {
+        return words.contains(name) ? Integer.parseInt(words.get(words.lastIndexOf(name) + 1)) : 1;
+    }
+}

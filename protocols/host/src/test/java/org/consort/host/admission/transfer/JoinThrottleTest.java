@@ -1,0 +1,77 @@
+package org.consort.host.admission.transfer;
+
+import static org.consort.host.admission.transfer.JoinThrottle.UNLIMITED;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+
+class JoinThrottleTest {
+
+    private static final long TICK_NANOS = 100_000_000;
+    private static final long LEAST = 1_000;
+
+    private final JoinThrottle throttle = new JoinThrottle(LEAST, 0);
+    private long nowNanos;
+    private long processed;
+    private long logBytes;
+    private boolean hasCaughtUp;
+
+    /** Returns the limit after so many ticks. The speeds are in bytes per second. */
+    private long run(int ticks, long joinerSpeed, long logSpeed) {
+        long limit = UNLIMITED;
+        for (int i = 0; i < ticks; i++) {
+            nowNanos += TICK_NANOS;
+            processed += joinerSpeed / 10;
+            logBytes += logSpeed / 10;
+            limit = throttle.limit(processed, logBytes, hasCaughtUp, nowNanos);
+        }
+        return limit;
+    }
+
+    @Test
+    void a_joiner_that_is_twice_as_fast_as_the_log_limits_nothing() {
+        assertEquals(UNLIMITED, run(100, 100_000, 50_000));
+    }
+
+    @Test
+    void a_joiner_that_follows_the_log_limits_nothing() {
+        hasCaughtUp = true;
+        assertEquals(UNLIMITED, run(100, 100_000, 100_000));
+    }
+
+    @Test
+    void after_a_second_the_writers_share_half_of_the_joiners_speed() {
+        assertEquals(UNLIMITED, run(9, 100_000, 100_000));
+        assertEquals(50_000, run(1, 100_000, 100_000));
+        throttle.wrote(0, nowNanos);
+        throttle.wrote(2, nowNanos);
+        throttle.wrote(0, nowNanos);
+        assertEquals(25_000, run(9, 100_000, 50_000));
+        assertEquals(50_000, run(1, 100_000, 50_000));
+    }
+
+    @Test
+    void a_joiner_that_is_far_behind_gets_three_quarters_as_soon_as_its_speed_is_known() {
+        assertEquals(UNLIMITED, run(2, 100_000, 10_000_000));
+        assertEquals(25_000, run(1, 100_000, 10_000_000));
+    }
+
+    @Test
+    void the_limit_is_never_below_the_configured_one() {
+        assertEquals(LEAST, run(10, 100, 100_000));
+    }
+
+    @Test
+    void a_joiner_that_hangs_limits_nothing() {
+        run(10, 100_000, 100_000);
+        assertEquals(UNLIMITED, run(5, 0, 50_000));
+    }
+
+    @Test
+    void the_limit_stays_for_a_second_after_the_joiner_has_caught_up() {
+        run(10, 100_000, 100_000);
+        hasCaughtUp = true;
+        assertEquals(50_000, run(9, 50_000, 50_000));
+        assertEquals(UNLIMITED, run(1, 50_000, 50_000));
+    }
+}

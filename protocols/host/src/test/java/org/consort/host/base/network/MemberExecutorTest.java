@@ -1,0 +1,196 @@
+package org.consort.host.base.network;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import org.consort.MemberId;
+import org.consort.spi.Frame;
+import org.consort.spi.transport.Channel;
+import org.consort.spi.transport.Channel.Offer;
+import org.consort.spi.transport.ChannelHandler;
+import org.consort.spi.transport.ChannelRequest;
+import org.consort.spi.transport.GroupThread;
+import org.junit.jupiter.api.Test;
+
+/** The order of tasks while the thread changes under them. Each test chooses which thread runs when. */
+class MemberExecutorTest {
+
+    private final List<String> done = new ArrayList<>();
+    private final ManualChannel first = new ManualChannel();
+    private final ManualChannel second = new ManualChannel();
+    private final UpdatableChannel channel = new UpdatableChannel(
+            new ChannelRequest("orders", new MemberId("a", 1), 1024, 1000), new ChannelHandler() {}, closed -> {});
+
+    private Runnable task(String name) {
+        return () -> done.add(name + (first.isCurrent() ? "@first" : "@second"));
+    }
+
+    private void openOn(ManualChannel below) {
+        below.execute(() -> channel.opened(below));
+        below.runAll();
+    }
+
+    @Test
+    void tasks_wait_while_the_transport_is_replaced_and_keep_their_order() {
+        openOn(first);
+        MemberExecutor executor = new MemberExecutor(channel, Runnable::run);
+        executor.execute(task("1"));
+        executor.execute(channel::freeze);
+        executor.execute(task("2"));
+        first.runAll();
+        executor.execute(task("3"));
+        first.runAll();
+        assertEquals(List.of("1@first"), done);
+        openOn(second);
+        assertEquals(List.of("1@first", "2@second", "3@second"), done);
+    }
+
+    @Test
+    void a_turn_that_the_old_thread_never_runs_is_scheduled_again() {
+        openOn(first);
+        MemberExecutor executor = new MemberExecutor(channel, Runnable::run);
+        executor.execute(task("1"));
+        channel.freeze();
+        openOn(second);
+        assertEquals(List.of("1@second"), done);
+    }
+
+    @Test
+    void a_turn_that_the_old_thread_runs_late_runs_no_task_there() {
+        openOn(first);
+        MemberExecutor executor = new MemberExecutor(channel, Runnable::run);
+        executor.wake();
+        channel.freeze();
+        openOn(second);
+        executor.execute(task("1"));
+        first.runAll();
+        second.runAll();
+        assertEquals(List.of("1@second"), done);
+    }
+
+    @Test
+    void a_member_arrives_after_its_waiting_tasks_even_on_a_transport_that_is_being_replaced() {
+        MemberExecutor executor = new MemberExecutor(first, Runnable::run);
+        executor.execute(task("1"));
+        executor.moveTo(channel, task("arrival"));
+        executor.execute(task("2"));
+        first.runAll();
+        assertEquals(List.of(), done);
+        openOn(second);
+        assertEquals(List.of("1@second", "2@second", "arrival@second"), done);
+    }
+
+    @Test
+    void a_move_to_a_closed_transport_changes_nothing() {
+        MemberExecutor executor = new MemberExecutor(first, Runnable::run);
+        second.rejects = true;
+        assertThrows(RejectedExecutionException.class, () -> executor.moveTo(second, task("arrival")));
+        executor.execute(task("1"));
+        first.runAll();
+        assertEquals(List.of("1@first"), done);
+    }
+
+    @Test
+    void a_channel_that_is_not_open_yet_is_frozen_when_it_opens() {
+        CompletableFuture<Void> frozen = channel.freezeSoon();
+        assertFalse(frozen.isDone());
+        openOn(first);
+        assertTrue(frozen.isDone());
+        assertTrue(channel.isAway());
+    }
+
+    @Test
+    void a_call_after_the_arrival_does_not_overtake_one_that_was_handed_over() {
+        MemberExecutor executor = new MemberExecutor(first, Runnable::run);
+        CrossThreadChannel far =
+                new CrossThreadChannel(second, new CrossThreadHandler(new ChannelHandler() {}, executor), false);
+        executor.execute(() -> far.greet("handed over"));
+        executor.moveTo(second, () -> {
+            far.enterThread();
+            far.greet("direct");
+        });
+        second.runAll();
+        assertEquals(List.of("handed over", "direct"), done);
+    }
+
+    /** A channel whose thread runs when the test says so. */
+    private final class ManualChannel implements Channel, GroupThread {
+        private final Queue<Runnable> tasks = new ArrayDeque<>();
+        private boolean running;
+        boolean rejects;
+
+        void runAll() {
+            running = true;
+            while (!tasks.isEmpty()) {
+                tasks.remove().run();
+            }
+            running = false;
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            if (rejects) {
+                throw new RejectedExecutionException("closed");
+            }
+            tasks.add(task);
+        }
+
+        @Override
+        public boolean isCurrent() {
+            return running;
+        }
+
+        @Override
+        public long nowNanos() {
+            return 0;
+        }
+
+        @Override
+        public void wakeAt(long nanos) {}
+
+        @Override
+        public GroupThread thread() {
+            return this;
+        }
+
+        @Override
+        public void greet(String address) {
+            done.add(address);
+        }
+
+        @Override
+        public void connect(MemberId peer, String address) {}
+
+        @Override
+        public void disconnect(MemberId peer) {}
+
+        @Override
+        public void cut(MemberId peer, String why) {}
+
+        @Override
+        public Offer offer(MemberId to, Frame frame) {
+            return Offer.UNREACHABLE;
+        }
+
+        @Override
+        public boolean isWritable(MemberId to) {
+            return false;
+        }
+
+        @Override
+        public void close() {}
+
+        @Override
+        public CompletableFuture<Void> releaseSlabs() {
+            return new CompletableFuture<>();
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package org.consort.host.base.runtime;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** A callback that runs for too long is reported. */
+class CallbacksTest {
+
+    private final Callbacks callbacks = new Callbacks("orders", new CallingThread(), () -> 1 << 20);
+
+    @Test
+    void each_callback_that_runs_for_ten_seconds_is_reported_once() {
+        List<Long> reported = new ArrayList<>();
+
+        callbacks.execute(() -> watch(0, 9, reported));
+        callbacks.execute(() -> watch(10, 40, reported));
+        callbacks.execute(() -> watch(41, 60, reported));
+
+        assertEquals(List.of(20L, 51L), reported);
+    }
+
+    @Test
+    void an_idle_thread_is_not_reported() {
+        callbacks.warnIfBlocked(0);
+
+        assertFalse(callbacks.warnIfBlocked(TimeUnit.HOURS.toNanos(1)));
+    }
+
+    private void watch(long fromSecond, long toSecond, List<Long> reported) {
+        for (long second = fromSecond; second <= toSecond; second++) {
+            if (callbacks.warnIfBlocked(TimeUnit.SECONDS.toNanos(second))) {
+                reported.add(second);
+            }
+        }
+    }
+
+    private static final class CallingThread implements Environment.TaskExecutor {
+
+        @Override
+        public boolean offer(Runnable task) {
+            task.run();
+            return true;
+        }
+
+        @Override
+        public void close() {}
+    }
+}

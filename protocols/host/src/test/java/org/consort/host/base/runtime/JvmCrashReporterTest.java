@@ -1,0 +1,239 @@
+package org.consort.host.base.runtime;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.consort.processes.Await;
+import org.consort.processes.NodeProcess;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real processes end, and their crash reports arrive. */
+@Tag("full")
+class JvmCrashReporterTest {
+
+    private static final int TIMEOUT_MILLIS = 20_000;
+
+    @TempDir
+    Path temporary;
+
+    private ServerSocket first;
+    private ServerSocket second;
+    private ReportedProcess reported;
+
+    @BeforeEach
+    void open() throws IOException {
+        first = server();
+        second = server();
+        reported = new ReportedProcess(temporary);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        reported.close();
+        first.close();
+        second.close();
+    }
+
+    @Test
+    void a_killed_process_is_reported_until_each_report_is_answered() throws Exception {
+        reported.set("a", "unknown.invalid:1", "[::1]:1", address(first));
+        reported.set("b", address(second));
+        reported.set("c", address(first));
+        reported.remove("c");
+        ProcessHandle reporter = reported.reporter();
+
+        reported.process.destroyForcibly();
+
+        first.accept().close();
+        assertEquals("end of a", answer(first));
+        assertEquals("end of b", answer(second));
+        // It keeps trying addresses at which nothing listens, but not forever.
+        reporter.onExit().get(20, TimeUnit.SECONDS);
+        assertArrayEquals(new String[0], temporary.toFile().list());
+    }
+
+    @Test
+    void the_end_of_one_member_is_reported_while_the_process_continues() throws Exception {
+        reported.set("a", address(first));
+        reported.set("b", address(second));
+
+        reported.send("a");
+
+        assertEquals("end of a", answer(first));
+        assertNobodyConnected(second);
+        reported.process.destroyForcibly();
+        assertEquals("end of b", answer(second));
+    }
+
+    @Test
+    void the_end_of_one_member_is_reported_even_if_the_process_ends_right_after() throws Exception {
+        reported.set("a", address(first));
+        awaitStarted();
+
+        reported.send("a");
+        reported.exit();
+
+        // So it has to try again, although no other report is left.
+        first.accept().close();
+        assertEquals("end of a", answer(first));
+    }
+
+    @Test
+    void the_reporter_ends_with_the_last_node_and_starts_again_with_the_next() throws Exception {
+        reported.set("a", address(first));
+        ProcessHandle old = reported.reporter();
+        reported.remove("a");
+
+        reported.node("closed");
+
+        old.onExit().get(20, TimeUnit.SECONDS);
+        reported.node("opened");
+        reported.set("b", address(second));
+        reported.process.destroyForcibly();
+        assertEquals("end of b", answer(second));
+        assertNobodyConnected(first);
+    }
+
+    @Test
+    void nothing_is_sent_when_no_report_is_left() throws Exception {
+        reported.set("a", address(first));
+        reported.remove("a");
+        ProcessHandle reporter = reported.reporter();
+
+        reported.exit();
+
+        reporter.onExit().get(20, TimeUnit.SECONDS);
+        assertNobodyConnected(first);
+        assertArrayEquals(new String[0], temporary.toFile().list());
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "it has no SIGTERM")
+    void a_signal_to_the_whole_service_does_not_end_the_reporter_first() throws Exception {
+        reported.set("a", address(first));
+        ProcessHandle reporter = reported.reporter();
+        awaitStarted();
+
+        reporter.destroy();
+        assertThrows(TimeoutException.class, () -> reporter.onExit().get(500, TimeUnit.MILLISECONDS));
+        reported.set("b", address(second), "127.0.0.1:1");
+        reported.process.destroyForcibly();
+
+        assertEquals("end of a", answer(first));
+        assertEquals("end of b", answer(second));
+        reporter.onExit().get(5, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void a_killed_reporter_is_replaced() throws Exception {
+        reported.set("a", address(first));
+        ProcessHandle old = reported.reporter();
+
+        old.destroyForcibly();
+        old.onExit().get(20, TimeUnit.SECONDS);
+        Await.until("a reporter", () -> reported.process.children().findAny().isPresent());
+        // This waits until the new one has the old report.
+        reported.set("b", address(second));
+        reported.process.destroyForcibly();
+
+        assertEquals("end of a", answer(first));
+    }
+
+    @Test
+    void a_report_that_is_due_while_the_reporter_is_replaced_is_sent_by_the_next_one() throws Exception {
+        reported.set("a", address(first));
+        awaitStarted();
+
+        reported.reporter().destroyForcibly();
+        reported.send("a");
+
+        assertEquals("end of a", answer(first));
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "it has no SIGSTOP")
+    void a_stopped_reporter_blocks_nobody_for_long() throws Exception {
+        reported.set("a", address(first));
+        ProcessHandle old = reported.reporter();
+        awaitStarted();
+        NodeProcess.signal("STOP", old);
+
+        String[] many = new String[1000];
+        Arrays.fill(many, "a-name-that-fills-the-pipe-rather-quickly.invalid:1");
+        IOException failure = assertThrows(IOException.class, () -> {
+            for (int i = 0; i < 100; i++) {
+                reported.set("b", many);
+            }
+        });
+
+        assertTrue(failure.getMessage().contains("did not read its input in time"), failure.getMessage());
+        old.onExit().get(20, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void an_exception_says_why_there_is_no_reporter() throws IOException {
+        try (ReportedProcess other = new ReportedProcess(temporary.resolve("missing"))) {
+            IOException failure = assertThrows(IOException.class, () -> other.set("a", address(first)));
+
+            assertTrue(failure.getMessage().contains("check java.io.tmpdir"), failure.getMessage());
+        }
+    }
+
+    @Test
+    void what_the_reporter_could_not_read_is_refused() {
+        CrashReporter reporter = new JvmCrashReporter(0, 0);
+
+        assertThrows(IllegalArgumentException.class, () -> reporter.set("a", List.of(), new byte[1]));
+        assertThrows(IllegalArgumentException.class, () -> reporter.set("a", List.of("host"), new byte[1]));
+        assertThrows(IllegalArgumentException.class, () -> reporter.set("a", List.of("host:1"), new byte[1 << 20]));
+    }
+
+    private static ServerSocket server() throws IOException {
+        ServerSocket server = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"));
+        server.setSoTimeout(TIMEOUT_MILLIS);
+        return server;
+    }
+
+    private static String address(ServerSocket server) {
+        return "127.0.0.1:" + server.getLocalPort();
+    }
+
+    private static String answer(ServerSocket server) throws IOException {
+        try (Socket socket = server.accept()) {
+            String message =
+                    new String(socket.getInputStream().readNBytes("end of a".length()), StandardCharsets.UTF_8);
+            socket.getOutputStream().write(1);
+            return message;
+        }
+    }
+
+    private static void assertNobodyConnected(ServerSocket server) throws IOException {
+        server.setSoTimeout(1);
+        assertThrows(SocketTimeoutException.class, server::accept);
+        server.setSoTimeout(TIMEOUT_MILLIS);
+    }
+
+    /** It deletes its classes when it has started. */
+    private void awaitStarted() {
+        Await.until("no files", () -> temporary.toFile().list().length == 0);
+    }
+}

@@ -1,0 +1,65 @@
+package org.consort.host.base.runtime;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.consort.GroupListener;
+import org.consort.Registration;
+import org.junit.jupiter.api.Test;
+
+class ListenersTest {
+
+    private final Listeners listeners = new Listeners();
+
+    @Test
+    void closing_a_registration_twice_leaves_the_others_of_the_same_listener() {
+        GroupListener listener = new GroupListener() {};
+        Registration first = listeners.add(listener);
+        listeners.add(listener);
+
+        first.close();
+        first.close();
+
+        assertEquals(List.of(listener), listeners.now());
+    }
+
+    @Test
+    void a_listener_that_fails_to_say_what_it_hears_is_not_registered() {
+        GroupListener good = new GroupListener() {};
+        Registration registration = listeners.add(good);
+        GroupListener bad = new GroupListener() {
+            @Override
+            public boolean wantsMessages() {
+                throw new IllegalStateException("planted");
+            }
+        };
+
+        assertThrows(IllegalStateException.class, () -> listeners.add(bad));
+        assertEquals(List.of(good), listeners.now());
+        registration.close();
+        assertEquals(List.of(), listeners.now());
+    }
+
+    /** As Kotlin and some libraries throw them. */
+    @Test
+    void a_checked_exception_that_is_not_declared_keeps_nothing_from_the_others() {
+        listeners.add(new GroupListener() {});
+        listeners.add(new GroupListener() {});
+        List<GroupListener> called = new ArrayList<>();
+
+        listeners.each(listener -> {
+            called.add(listener);
+            ListenersTest.<RuntimeException>throwUndeclared(new IOException("planted"));
+        });
+
+        assertEquals(listeners.now(), called);
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <E extends Throwable> void throwUndeclared(Throwable e) throws E {
+        throw (E) e;
+    }
+}

@@ -1,0 +1,169 @@
+package org.consort.host.base.security;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.CertificateBuilder.Algorithm;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.UnaryOperator;
+import org.consort.certificates.Authority;
+import org.consort.host.base.security.TestKeyExchange.End;
+import org.consort.spi.transport.CertificateIdentity;
+import org.consort.spi.transport.Certificates;
+import org.consort.spi.transport.LinkAuthenticator;
+import org.consort.spi.transport.LinkAuthenticator.Denied;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node is authenticated only if it signs with a trusted certificate for its name. */
+class CertificateIdentityTest {
+
+    private static final byte[] WHAT = {1, 2, 3};
+
+    @TempDir
+    private static Path folder;
+
+    private static Authority authority;
+    private static CertificateIdentity a;
+    private static CertificateIdentity b;
+
+    @BeforeAll
+    static void make() {
+        authority = new Authority(folder, "authority");
+        a = identity(authority, "a", as -> as);
+        b = identity(authority, "b", as -> as.addSanDnsName("other-b"));
+    }
+
+    private static CertificateIdentity identity(Authority by, String member, UnaryOperator<CertificateBuilder> with) {
+        return new CertificateIdentity(Certificates.read(by.member(member, with), by.trusted(), by.password()));
+    }
+
+    private static Credentials credentials(CertificateIdentity identity) {
+        return new Credentials("g+encrypted", new byte[0], Optional.of(identity), List.of());
+    }
+
+    private static String denial(CertificateIdentity judge, String member, byte[] sent) {
+        return String.valueOf(assertThrows(Denied.class, () -> judge.check(member, WHAT, sent))
+                .getMessage());
+    }
+
+    @Test
+    void a_certificate_of_the_name_is_believed() {
+        assertDoesNotThrow(() -> a.check("b", WHAT, b.sign(WHAT)));
+        assertDoesNotThrow(() -> a.check("other-b", WHAT, b.sign(WHAT)));
+        assertDoesNotThrow(() -> b.certificates().requireName("other-b"));
+        assertTrue(assertThrows(
+                        IllegalArgumentException.class, () -> b.certificates().requireName("a"))
+                .getMessage()
+                .contains("other-b"));
+    }
+
+    @Test
+    void another_name_another_text_and_another_signature_are_denied() {
+        assertTrue(denial(a, "a", b.sign(WHAT)).contains("other-b"));
+        denial(a, "b", b.sign(new byte[] {1, 2, 4}));
+        byte[] sent = b.sign(WHAT);
+        sent[sent.length - 1] ^= 1;
+        denial(a, "b", sent);
+    }
+
+    @Test
+    void what_is_cut_off_or_makes_no_sense_is_denied() {
+        byte[] sent = b.sign(WHAT);
+        for (int length = 0; length < sent.length; length += length < 16 ? 1 : 13) {
+            denial(a, "b", Arrays.copyOf(sent, length));
+        }
+        byte[] many = sent.clone();
+        many[0] = (byte) 200;
+        denial(a, "b", many);
+        Random random = new Random(5);
+        for (int i = 0; i < 200; i++) {
+            byte[] noise = new byte[random.nextInt(600)];
+            random.nextBytes(noise);
+            denial(a, "b", noise);
+        }
+    }
+
+    @Test
+    void a_certificate_that_has_ended_or_not_begun_is_denied() {
+        CertificateIdentity ended =
+                identity(authority, "ended", as -> as.notAfter(Instant.now().minusSeconds(60)));
+        CertificateIdentity early =
+                identity(authority, "early", as -> as.notBefore(Instant.now().plus(Duration.ofDays(10))));
+        assertTrue(denial(a, "ended", ended.sign(WHAT)).contains("not trusted"));
+        assertTrue(denial(a, "early", early.sign(WHAT)).contains("not trusted"));
+    }
+
+    @Test
+    void another_authority_is_denied_even_of_the_same_name() {
+        Authority other = new Authority(folder.resolve("elsewhere"), "authority");
+        assertTrue(denial(a, "b", identity(other, "b", as -> as).sign(WHAT)).contains("not trusted"));
+    }
+
+    @Test
+    void a_member_signs_no_certificates() {
+        Authority member = new Authority(folder.resolve("forged"), "b");
+        CertificateIdentity forged = new CertificateIdentity(
+                Certificates.read(member.member("c"), authority.trusted(), authority.password()));
+        denial(a, "c", forged.sign(WHAT));
+    }
+
+    @Test
+    @Tag("full")
+    void keys_of_kind_rsa_are_known() {
+        Authority rsa = new Authority(folder.resolve("rsa"), "rsa-authority", Algorithm.rsa2048);
+        CertificateIdentity c = identity(rsa, "c", as -> as);
+        CertificateIdentity d = identity(rsa, "d", as -> as);
+        assertDoesNotThrow(() -> c.check("d", WHAT, d.sign(WHAT)));
+        assertTrue(d.sign(WHAT).length < LinkAuthenticator.TOKEN_LIMIT);
+        denial(c, "c", d.sign(WHAT));
+    }
+
+    @Test
+    void a_key_store_that_is_none_is_refused() throws IOException {
+        Path keys = folder.resolve("a.p12");
+        Path another = Files.copy(authority.password(), folder.resolve("another"), StandardCopyOption.COPY_ATTRIBUTES);
+        Files.writeString(another, "another");
+        refused(folder.resolve("none"), authority.trusted(), authority.password());
+        refused(keys, authority.trusted(), another);
+        refused(authority.trusted(), keys, authority.password());
+    }
+
+    private static void refused(Path keys, Path trusted, Path password) {
+        assertThrows(IllegalArgumentException.class, () -> Certificates.read(keys, trusted, password));
+    }
+
+    @Test
+    void certificates_alone_make_a_link_between_those_they_name() throws Denied {
+        End dialling = new End(credentials(a));
+        End accepting = new End(credentials(b));
+        TestKeyExchange.between(dialling, accepting);
+        assertArrayEquals(dialling.key.orElseThrow(), accepting.key.orElseThrow());
+        // The dialling node claims to be a, but has the certificate of b.
+        assertThrows(Denied.class, () -> TestKeyExchange.between(accepting, new End(credentials(a))));
+    }
+
+    @Test
+    void who_has_no_certificate_where_one_is_asked_for_is_denied_and_the_other_way_round() {
+        byte[] secret = "a secret that both ends of it know".getBytes(StandardCharsets.UTF_8);
+        Credentials with = new Credentials("g+encrypted", secret, Optional.of(a), List.of());
+        Credentials without = new Credentials("g+encrypted", secret, Optional.empty(), List.of());
+        assertThrows(Denied.class, () -> TestKeyExchange.between(new End(without), new End(with)));
+        assertThrows(Denied.class, () -> TestKeyExchange.between(new End(with), new End(without)));
+    }
+}

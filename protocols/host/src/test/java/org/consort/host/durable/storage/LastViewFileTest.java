@@ -1,0 +1,157 @@
+package org.consort.host.durable.storage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.consort.MemberId;
+import org.consort.host.base.runtime.Disk;
+import org.consort.host.base.runtime.JvmDisk;
+import org.consort.host.base.wire.CrashReport;
+import org.consort.host.base.wire.LastView;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LastViewFileTest {
+
+    @TempDir
+    Path directory;
+
+    private JvmDisk disk;
+
+    @BeforeEach
+    void open() {
+        disk = new JvmDisk(directory);
+    }
+
+    @AfterEach
+    void close() {
+        disk.close();
+    }
+
+    private static LastView view(long number) {
+        CrashReport report = new CrashReport(new MemberId("a", 7), 1, 5, number, Set.of((int) number), false);
+        return new LastView(report, List.of("b"), List.of("tcp@127.0.0.1:7800"), Map.of());
+    }
+
+    private void write(long... numbers) throws IOException {
+        LastViewFile file = new LastViewFile(disk);
+        for (long number : numbers) {
+            file.write(view(number));
+        }
+        file.close();
+    }
+
+    private Path only() throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.getFileName().toString().startsWith("view-"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    @Test
+    void the_last_view_counts_across_incarnations() throws IOException {
+        assertEquals(Optional.empty(), LastViewFile.read(disk));
+        write(1, 2);
+        write(3);
+        assertEquals(Optional.of(view(3)), LastViewFile.read(disk));
+    }
+
+    @Test
+    void any_damaged_byte_leaves_the_last_view_readable() throws IOException {
+        write(1, 2);
+        byte[] good = Files.readAllBytes(only());
+        for (int at = 0; at < good.length; at++) {
+            byte[] damaged = good.clone();
+            damaged[at] ^= 0x10;
+            Files.write(only(), damaged);
+            assertEquals(Optional.of(view(2)), LastViewFile.read(disk), "byte " + at);
+        }
+    }
+
+    /** The power failed while the second view was written. Nobody relied on it yet. */
+    @Test
+    void a_view_that_was_not_written_to_its_end_does_not_hide_the_one_before() throws IOException {
+        write(1, 2);
+        byte[] good = Files.readAllBytes(only());
+        for (int length = good.length / 2; length < good.length; length++) {
+            Files.write(only(), Arrays.copyOf(good, length));
+            long number = LastViewFile.read(disk).orElseThrow().report().number();
+            assertEquals(length < good.length * 3 / 4 ? 1 : 2, number, "length " + length);
+        }
+    }
+
+    /** Without it, the node could found another group. */
+    @Test
+    void a_view_that_is_damaged_twice_is_no_missing_one() throws IOException {
+        write(1);
+        byte[] good = Files.readAllBytes(only());
+        byte[] damaged = good.clone();
+        damaged[good.length / 2 - 1] ^= 1;
+        damaged[good.length - 1] ^= 1;
+        Files.write(only(), damaged);
+        assertThrows(IOException.class, () -> LastViewFile.read(disk));
+
+        // The mark is made only after the first view is stable.
+        Files.delete(directory.resolve("has-view"));
+        for (int length = 0; length < good.length / 2; length++) {
+            Files.write(only(), Arrays.copyOf(good, length));
+            assertEquals(Optional.empty(), LastViewFile.read(disk), "never written to its end");
+        }
+    }
+
+    @Test
+    void nothing_is_left_after_delete() throws IOException {
+        LastViewFile file = new LastViewFile(disk);
+        assertFalse(file.hasWritten());
+        file.write(view(1));
+        assertTrue(file.hasWritten());
+        file.delete();
+        assertEquals(Optional.empty(), LastViewFile.read(disk));
+    }
+
+    /** Without the mark, the node could found another group. */
+    @Test
+    void a_view_that_was_discarded_is_no_missing_one_unless_the_node_was_alone() throws IOException {
+        LastViewFile file = new LastViewFile(disk);
+        file.write(view(1));
+        file.discard();
+        assertThrows(IOException.class, () -> LastViewFile.read(disk));
+
+        file.write(new LastView(view(2).report(), List.of(), List.of(), Map.of()));
+        file.discard();
+        assertEquals(Optional.empty(), LastViewFile.read(disk));
+    }
+
+    /** The earlier view would allow the node to found the group. */
+    @Test
+    void an_earlier_view_does_not_count_if_the_disk_has_no_inode_left_for_the_next() throws IOException {
+        new LastViewFile(disk).write(new LastView(view(1).report(), List.of(), List.of(), Map.of()));
+        int inodes = disk.names().size();
+        Disk full = (Disk) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("create") && disk.names().size() >= inodes) {
+                        throw new IOException("no space left on device");
+                    }
+                    return method.invoke(disk, arguments);
+                });
+
+        assertThrows(IOException.class, () -> new LastViewFile(full).write(view(2)));
+
+        assertThrows(IOException.class, () -> LastViewFile.read(disk));
+    }
+}

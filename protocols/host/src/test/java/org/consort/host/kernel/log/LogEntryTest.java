@@ -1,0 +1,24 @@
+package org.consort.host.kernel.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.nio.ByteBuffer;
+import java.nio.ReadOnlyBufferException;
+import org.consort.spi.Slab;
+import org.junit.jupiter.api.Test;
+
+class LogEntryTest {
+
+    /** Models are tested with buffers that tests create, and must find the same in a group. */
+    @Test
+    void a_number_is_read_as_whoever_submitted_it_wrote_it() {
+        ByteBuffer written = ByteBuffer.allocate(Long.BYTES).putLong(0, 1);
+
+        ByteBuffer payload =
+                new LogEntry().at(1, Slab.copyOf(written), 0, Long.BYTES).payload();
+
+        assertEquals(1, payload.getLong(0));
+        assertThrows(ReadOnlyBufferException.class, () -> payload.put(0, (byte) 1));
+    }
+}

@@ -1,0 +1,58 @@
+package org.consort.host.kernel.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import org.consort.Receipt;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
+import org.junit.jupiter.api.Test;
+
+class SubmissionIdsTest {
+
+    private static final int REMEMBERED = 1000;
+
+    private final SubmissionIds ids = new SubmissionIds(REMEMBERED);
+
+    private static Optional<Receipt> take(SubmissionIds from, long number) {
+        return from.take(ByteBuffer.wrap(("id-" + number).getBytes(StandardCharsets.US_ASCII)), new Receipt(1, number));
+    }
+
+    @Test
+    void the_last_ids_are_remembered_and_older_ones_forgotten_some_time() {
+        for (int i = 0; i < 10 * REMEMBERED; i++) {
+            assertEquals(Optional.empty(), take(ids, i));
+            long before = Math.max(0, i - REMEMBERED + 1);
+            assertEquals(Optional.of(new Receipt(1, before)), take(ids, before));
+        }
+        assertEquals(Optional.empty(), take(ids, 0));
+    }
+
+    @Test
+    void a_restored_table_says_and_forgets_the_same() {
+        for (int i = 0; i < 1500; i++) {
+            take(ids, i);
+        }
+        ByteWriter out = new ByteWriter();
+        ids.write(out);
+        SubmissionIds restored = new SubmissionIds(REMEMBERED);
+        restored.read(ByteReader.of(out.toBytes()));
+        for (int i = 1500; i < 5000; i++) {
+            take(ids, i);
+            take(restored, i);
+        }
+        for (int i = 0; i < 5000; i++) {
+            assertEquals(take(ids, i), take(restored, i), "id " + i);
+        }
+    }
+
+    @Test
+    void a_table_that_claims_too_much_is_refused() {
+        byte[] bytes = new ByteWriter().putInt(Integer.MAX_VALUE).toBytes();
+        assertThrows(MalformedException.class, () -> ids.read(ByteReader.of(bytes)));
+    }
+}

@@ -1,0 +1,114 @@
+package org.consort.host.kernel.models;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.consort.NotExecutedException;
+import org.consort.Outcome;
+import org.consort.Registration;
+import org.consort.spi.model.AwaitedRegistration;
+import org.junit.jupiter.api.Test;
+
+/** The object that users hold of a model's API, while versions of the model come and go. */
+class ModelProxyTest {
+
+    /** An API of which one method is made of the others. */
+    interface Api {
+        String version();
+
+        default Supplier<String> later() {
+            return this::version;
+        }
+
+        default String named() {
+            return "version " + version();
+        }
+    }
+
+    /** An API with each kind of call that is rejected between two versions. */
+    public interface Calls {
+        CompletableFuture<Long> request();
+
+        int size();
+    }
+
+    public interface Registers {
+        Registration register(Registration result);
+    }
+
+    private static final Outcome.NotExecuted<?> BUSY = new Outcome.NotExecuted<>(Outcome.Reason.BUSY, "being updated");
+
+    private static Api of(String version) {
+        return () -> version;
+    }
+
+    @Test
+    void what_a_default_method_keeps_goes_on_with_the_next_version() {
+        ModelProxy proxy = ModelProxy.of("test", Api.class, of("one")).orElseThrow();
+        Api held = (Api) proxy.proxy();
+        Supplier<String> kept = held.later();
+        assertEquals("one", kept.get());
+
+        proxy.leave(BUSY, Map.of("version", "none"));
+        assertEquals("none", kept.get());
+        proxy.enter(of("two"));
+        proxy.serve();
+
+        assertEquals("two", kept.get());
+        assertEquals("version two", held.named());
+        assertSame(held, proxy.proxy());
+    }
+
+    @Test
+    void only_an_awaited_registration_is_closed_again_and_only_until_it_has_ended() {
+        Registers model = result -> result;
+        Registers held = (Registers)
+                ModelProxy.of("test", Registers.class, model).orElseThrow().proxy();
+        List<String> closed = new ArrayList<>();
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        List<Registration> both = List.of(
+                held.register(() -> closed.add("plain")),
+                held.register(new AwaitedRegistration(() -> closed.add("awaited"), ended)));
+
+        both.forEach(Registration::close);
+        both.forEach(Registration::close);
+        ended.complete(true);
+        both.forEach(Registration::close);
+
+        assertEquals(List.of("plain", "awaited", "awaited"), closed);
+    }
+
+    @Test
+    void calls_without_a_last_result_are_rejected_between_two_versions() {
+        ModelProxy proxy = ModelProxy.of("test", Calls.class, new Object()).orElseThrow();
+        proxy.leave(BUSY, Map.of());
+        Calls held = (Calls) proxy.proxy();
+
+        assertEquals(BUSY, Outcome.of(held.request()).join());
+        assertThrows(NotExecutedException.class, held::size);
+    }
+
+    @Test
+    void a_default_method_that_a_version_has_of_its_own_is_the_versions() {
+        ModelProxy proxy = ModelProxy.of("test", Api.class, new Api() {
+                    @Override
+                    public String version() {
+                        return "one";
+                    }
+
+                    @Override
+                    public String named() {
+                        return "the first";
+                    }
+                })
+                .orElseThrow();
+
+        assertEquals("the first", ((Api) proxy.proxy()).named());
+    }
+}

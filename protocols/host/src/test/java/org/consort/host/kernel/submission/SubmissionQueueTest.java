@@ -1,0 +1,249 @@
+package org.consort.host.kernel.submission;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.consort.Delivery;
+import org.consort.Outcome;
+import org.consort.host.base.wire.Entries;
+import org.consort.spi.protocol.Block;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class SubmissionQueueTest {
+
+    private static final long MIB = 1 << 20;
+
+    private final AtomicInteger wakes = new AtomicInteger();
+    private final SubmissionQueue submissions =
+            open(new SubmissionQueue(MIB, 4 * MIB, "not yet", wakes::incrementAndGet, () -> {}));
+
+    private static SubmissionQueue open(SubmissionQueue submissions) {
+        submissions.open();
+        return submissions;
+    }
+
+    private CompletableFuture<Outcome<ByteBuffer>> submit(int bytes) {
+        return submissions.submit(Entries.MESSAGE, 7, ByteBuffer.allocate(bytes), Delivery.ATOMIC);
+    }
+
+    @Test
+    void what_waits_goes_out_as_one_block_and_wakes_the_thread_once() {
+        for (int i = 0; i < 10; i++) {
+            submit(100);
+        }
+        Block block = submissions.take(Delivery.ATOMIC, 3, Block.LIMIT_BYTES).orElseThrow();
+
+        assertEquals(10, block.entries());
+        assertEquals(3, block.origin());
+        assertEquals(1, wakes.get());
+        assertEquals("", Entries.fault(block.slab().bytes(), block.offset(), block.length(), 10));
+        assertEquals(Optional.empty(), submissions.take(Delivery.ATOMIC, 3, Block.LIMIT_BYTES));
+    }
+
+    @Test
+    void a_limit_splits_a_block_between_entries() {
+        for (int i = 0; i < 10; i++) {
+            submit(100);
+        }
+        submissions.hold();
+        int seq = 1;
+        for (int[] limitAndEntries : new int[][] {{1, 1}, {300, 3}, {10_000, 6}}) {
+            Block block =
+                    submissions.take(Delivery.ATOMIC, 0, limitAndEntries[0]).orElseThrow();
+            assertEquals(limitAndEntries[1], block.entries());
+            assertEquals("", Entries.fault(block.slab().bytes(), block.offset(), block.length(), block.entries()));
+            assertEquals(seq, Entries.seq(block.slab().bytes(), block.offset()));
+            seq += block.entries();
+        }
+        assertEquals(0, submissions.waitingEntries());
+    }
+
+    @Test
+    void what_comes_while_it_is_held_waits_until_it_is_let_go() {
+        submit(1);
+        submit(1);
+        submissions.hold();
+        submit(1);
+        assertEquals(
+                2,
+                submissions
+                        .take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES)
+                        .orElseThrow()
+                        .entries());
+        int before = wakes.get();
+        submit(1);
+        submit(1);
+        assertEquals(Optional.empty(), submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES));
+        assertTrue(wakes.get() <= before + 1, "woken for nothing " + (wakes.get() - before) + " times");
+
+        submissions.release();
+        Block rest = submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES).orElseThrow();
+        assertEquals(3, rest.entries());
+        assertEquals(3, Entries.seq(rest.slab().bytes(), rest.offset()));
+    }
+
+    @Test
+    void sequence_numbers_run_on_from_block_to_block() {
+        submit(1);
+        submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES);
+        submit(1);
+        Block second = submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES).orElseThrow();
+        assertEquals(2, Entries.seq(second.slab().bytes(), second.offset()));
+    }
+
+    @Test
+    void a_full_queue_answers_busy_and_takes_more_when_blocks_are_released() {
+        List<Block> held = new ArrayList<>();
+        CompletableFuture<Outcome<ByteBuffer>> last = submit(1000);
+        while (!last.isDone()) {
+            last = submit(1000);
+        }
+        Outcome.NotExecuted<?> rejected = assertInstanceOf(Outcome.NotExecuted.class, last.join());
+        assertEquals(Outcome.Reason.BUSY, rejected.reason());
+        assertTrue(submissions.usedBytes() <= MIB);
+
+        for (Optional<Block> next = submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES); next.isPresent(); ) {
+            next.get().slab().retain();
+            held.add(next.get());
+            next = submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES);
+        }
+        submissions.settle();
+        held.forEach(block -> block.slab().release());
+        assertFalse(submit(1000).isDone());
+    }
+
+    @Test
+    void what_is_delivered_takes_no_room_though_the_protocol_keeps_it_for_somebody() {
+        long seq = 1;
+        for (int i = 0; i < 4 * MIB / 1000; i++) {
+            assertFalse(submit(1000).isDone(), "at " + i);
+            Block block =
+                    submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES).orElseThrow();
+            block.slab().retain();
+            submissions.claim(Delivery.ATOMIC, seq, block.entries());
+            seq += block.entries();
+        }
+        assertTrue(submissions.usedBytes() <= 2 * Block.LIMIT_BYTES, "used: " + submissions.usedBytes());
+    }
+
+    @Test
+    void outcomes_are_claimed_by_sequence_number_once() {
+        CompletableFuture<Outcome<ByteBuffer>> first = submit(1);
+        CompletableFuture<Outcome<ByteBuffer>> second = submit(1);
+        @Nullable Submission<?>[] claimed = submissions.claim(Delivery.ATOMIC, 1, 2);
+        assertSame(first, claimed[0]);
+        assertSame(second, claimed[1]);
+        assertEquals(null, submissions.claim(Delivery.ATOMIC, 1, 2)[0]);
+        submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES);
+        assertTrue(submissions.isIdle());
+    }
+
+    @Test
+    void closing_tells_what_the_protocol_had_from_what_it_never_got() {
+        CompletableFuture<Outcome<ByteBuffer>> sent = submit(1);
+        submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES);
+        CompletableFuture<Outcome<ByteBuffer>> kept = submit(1);
+        submissions.close("over").run();
+        assertInstanceOf(Outcome.Unknown.class, sent.join());
+        assertInstanceOf(Outcome.NotExecuted.class, kept.join());
+        assertInstanceOf(Outcome.NotExecuted.class, submit(1).join());
+    }
+
+    @Test
+    void a_large_message_is_cut_into_blocks_of_one_fragment_behind_what_waits() {
+        submit(10);
+        submit(600_000);
+        submit(10);
+        List<Integer> entries = new ArrayList<>();
+        for (Optional<Block> next = submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES); next.isPresent(); ) {
+            assertTrue(next.get().length() <= Block.LIMIT_BYTES);
+            entries.add(next.get().entries());
+            next = submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES);
+        }
+        assertEquals(List.of(1, 1, 1, 1, 1), entries);
+    }
+
+    @Test
+    void messages_above_the_limit_are_too_large_and_large_ones_are_bounded_together() {
+        Outcome.NotExecuted<?> tooLarge =
+                (Outcome.NotExecuted<?>) submit((int) (4 * MIB + 1)).join();
+        assertEquals(Outcome.Reason.TOO_LARGE, tooLarge.reason());
+        assertFalse(submit((int) (3 * MIB)).isDone());
+        assertEquals(
+                Outcome.Reason.BUSY,
+                ((Outcome.NotExecuted<?>) submit((int) (2 * MIB)).join()).reason());
+    }
+
+    @Test
+    void many_threads_lose_nothing_and_each_keeps_its_order() throws InterruptedException {
+        int threads = 4;
+        int each = 20_000;
+        List<Thread> all = new ArrayList<>();
+        for (int t = 0; t < threads; t++) {
+            int number = t;
+            all.add(new Thread(() -> submitAll(number, each)));
+        }
+        all.forEach(Thread::start);
+        int[] next = new int[threads];
+        int seen = 0;
+        while (seen < threads * each) {
+            Optional<Block> block = submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES);
+            if (block.isEmpty()) {
+                Thread.onSpinWait();
+                continue;
+            }
+            seen += check(block.get(), next);
+        }
+        for (Thread thread : all) {
+            thread.join();
+        }
+        assertEquals(0, submissions.waitingEntries());
+    }
+
+    private void submitAll(int number, int each) {
+        for (int i = 0; i < each; ) {
+            ByteBuffer payload = ByteBuffer.allocate(8).putInt(number).putInt(i).flip();
+            CompletableFuture<Outcome<ByteBuffer>> outcome =
+                    submissions.submit(Entries.MESSAGE, 7, payload, Delivery.ATOMIC);
+            if (outcome.isDone()) {
+                Thread.onSpinWait();
+            } else {
+                i++;
+            }
+        }
+    }
+
+    private int check(Block block, int[] next) {
+        ByteBuffer bytes = block.bytes();
+        int at = 0;
+        long seq = Entries.seq(bytes, 0);
+        for (int i = 0; i < block.entries(); i++) {
+            ByteBuffer payload = bytes.slice(at + Entries.HEADER, 8);
+            assertEquals(next[payload.getInt()]++, payload.getInt());
+            at += Entries.HEADER + Entries.length(bytes, at);
+        }
+        submissions.claim(Delivery.ATOMIC, seq, block.entries());
+        return block.entries();
+    }
+
+    @Test
+    void a_reliable_message_that_needs_fragments_is_refused() {
+        assertFalse(submissions
+                .submit(Entries.MESSAGE, 7, ByteBuffer.allocate(128 << 10), Delivery.RELIABLE)
+                .isDone());
+        var larger = submissions.submit(Entries.MESSAGE, 7, ByteBuffer.allocate((128 << 10) + 1), Delivery.RELIABLE);
+
+        assertTrue(larger.isDone());
+        assertEquals(Outcome.Reason.TOO_LARGE, ((Outcome.NotExecuted<?>) larger.join()).reason());
+    }
+}
