@@ -46,31 +46,21 @@ public final class GatedContext implements ProtocolContext {
         out = true;
     }
 
+    /**
+     * The wrapped context of a {@link DurableProtocol}. Its calls are not gated.
+     *
+     * @throws IllegalStateException if the host provides no disk
+     */
+    public DurableContext durable() {
+        if (context instanceof DurableContext durable) {
+            return durable;
+        }
+        throw new IllegalStateException("a durable protocol needs a DurableContext");
+    }
+
     @Override
     public Channel.Offer send(MemberId to, Frame frame) {
         return context.send(to, frame);
-    }
-
-    @Override
-    public void store(Frame record) {
-        context.store(record);
-    }
-
-    @Override
-    public long sync() {
-        return context.sync();
-    }
-
-    @Override
-    public void needsSnapshot(MemberId from) {
-        if (!shut) {
-            context.needsSnapshot(from);
-        }
-    }
-
-    @Override
-    public void overwritten(Block block, long firstIndex) {
-        context.overwritten(block, firstIndex);
     }
 
     @Override
@@ -95,20 +85,6 @@ public final class GatedContext implements ProtocolContext {
     public void install(View view) {
         if (!shut) {
             context.install(view);
-        }
-    }
-
-    @Override
-    public void voters(VoterSet voters) {
-        if (!shut) {
-            context.voters(voters);
-        }
-    }
-
-    @Override
-    public void termBegins(long term) {
-        if (!shut) {
-            context.termBegins(term);
         }
     }
 

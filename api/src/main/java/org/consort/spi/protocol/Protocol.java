@@ -8,7 +8,6 @@ import java.util.Optional;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
-import org.consort.VoterId;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
 
@@ -50,7 +49,7 @@ public interface Protocol {
         return true;
     }
 
-    /** Starts the protocol. This is the first call, except for {@link #prepare} and for a machine that recovers, see {@link #resume}. */
+    /** Starts the protocol. This is the first call, except for {@link #prepare} and for a machine that recovers, see {@link DurableProtocol#resume}. */
     void start(EpochStart start, long nowNanos);
 
     /** True if {@link #submit} accepts another block now; false when the window is full. */
@@ -102,18 +101,12 @@ public interface Protocol {
     /**
      * Asks for a view that contains this member. The new view assigns its ordinal; the one in the argument is ignored. The host repeats the call
      * while the member wants to join. The joiner starts when it gets the view's entry.
-     * A {@linkplain #resume resumed} process asks for itself. If it leads, it does so only when all members that are not among the {@link #replicas} are suspected.
+     * A {@linkplain DurableProtocol#resume resumed} process asks for itself. If it leads, it does so only when all members that are not among the {@link DurableProtocol#replicas} are suspected.
      */
     void admit(Member joiner, long nowNanos);
 
     /** Requests a view without this member. {@link ProtocolContext#excluded} reports the result. */
     void leave(long nowNanos);
-
-    /**
-     * Asks for other voters. The host repeats the call at all members until {@link ProtocolContext#voters} reports the change, or its time is
-     * over. A protocol ignores the call unless the voters are the expected ones, the new ones have caught up, and a majority of both sets is reachable.
-     */
-    default void changeVoters(List<VoterId> expected, List<VoterId> wanted, long nowNanos) {}
 
     /**
      * Adds this member's answer to a vote, if the protocol can collect answers. Every member of the view is expected to answer.
@@ -136,75 +129,6 @@ public interface Protocol {
      */
     default boolean readIndex(long token, long nowNanos) {
         return false;
-    }
-
-    /**
-     * Writes the records that are needed to continue from the current delivered state. The protocol must call {@link ProtocolContext#store}
-     * for them before it returns. The host stores a snapshot of that state with them. Called before anything else is stored, and again when
-     * there are many records. Earlier records are dropped when the snapshot and the new records are stable; {@link #stored} is not called
-     * before that.
-     *
-     * @return false if this member does not know yet where it begins; nothing is stored then, and the host asks again
-     */
-    default boolean checkpoint() {
-        return false;
-    }
-
-    /**
-     * Reports that records are stable on disk. This covers everything that was stored before the {@link ProtocolContext#sync} call that
-     * returned this token.
-     */
-    default void stored(long token, long nowNanos) {}
-
-    /**
-     * Reports that the disk has failed or, with an empty reason, that it works again. In between, nothing becomes stable. What was stored
-     * is kept, and written when the disk works again. Meanwhile the protocol must not block the other members.
-     */
-    default void diskFails(String why, long nowNanos) {}
-
-    /**
-     * Passes a record from disk to the protocol. Records come oldest first, before {@link #resume}. The slab is borrowed: retain what is
-     * needed.
-     */
-    default void recovered(Slab slab, int offset, int length) {
-        throw new IllegalStateException("this protocol stores no records");
-    }
-
-    /**
-     * Restarts the protocol from its records, in place of {@link #start}. It delivers what the records show to be committed, and then takes part as the
-     * {@link VoterId voter} whose disk this node has. The process is not in the view yet: it delivers and installs what it has missed, until the host has
-     * asked to {@linkplain #admit admit} it and a view contains it. It gets no submissions, links or suspicions before that.
-     *
-     * @param start the state of the snapshot that belongs to the first record; without records, the beginning of the epoch
-     * @param self this process, with its disk
-     * @throws MalformedException if the records can't be decoded, or do not fit the snapshot
-     */
-    default void resume(EpochStart start, Member self, long nowNanos) {
-        throw new IllegalStateException("this protocol stores no records");
-    }
-
-    /**
-     * Lists the other processes that have a log of this group and are in contact, and replaces the previous list. Frames can be exchanged with them even if
-     * they are not in the view. Members of the view are sure to be listed only while this process is not one itself. A listed process replaces any other on the
-     * same disk. Only called for a protocol that stores records.
-     */
-    default void replicas(List<Member> present, long nowNanos) {}
-
-    /**
-     * The first {@linkplain #recovered record} for another node, which continues from a snapshot of what is delivered here, as with Raft's InstallSnapshot.
-     *
-     * @return empty if this instance can't provide one now
-     */
-    default Optional<byte[]> snapshotRecord() {
-        return Optional.empty();
-    }
-
-    /**
-     * The records that follow another node's {@link #snapshotRecord} of the same epoch. They keep this node's promises: its vote, and the entries that it has
-     * acknowledged but not delivered. The host then stops this instance, and {@linkplain #resume resumes} another one.
-     */
-    default List<byte[]> recordsToKeep() {
-        return List.of();
     }
 
     /** Called when the time returned by {@link #nextDeadlineNanos} is reached. */

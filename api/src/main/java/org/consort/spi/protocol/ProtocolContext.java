@@ -47,11 +47,8 @@ public interface ProtocolContext {
         return false;
     }
 
-    /** Installs a view that this member is in, or any view before that if it was {@linkplain Protocol#resume resumed}; {@code view.index()} is the next index of the log. */
+    /** Installs a view that this member is in, or any view before that if it was {@linkplain DurableProtocol#resume resumed}; {@code view.index()} is the next index of the log. */
     void install(View view);
-
-    /** Reports the fixed voters of a durable group: when this member first knows them, and then at the place of each change in the log. */
-    default void voters(VoterSet voters) {}
 
     /** Reports that this member is no longer in the group: it has left, or was declared dead. The protocol does nothing more. */
     void excluded(String why);
@@ -119,47 +116,6 @@ public interface ProtocolContext {
 
     /** Reports that communication with a member fails although it is not suspected. The host then treats it as suspected. */
     void complain(MemberId peer, String why);
-
-    /**
-     * Appends a record to this protocol's records on disk. Only for a protocol that {@linkplain ProtocolFactory#isDurable stores records},
-     * and not before the first call of {@link Protocol#checkpoint}. The record is stable when a later {@link #sync} is answered. Before
-     * that, a crash may lose it, together with all later records.
-     *
-     * @param record the caller can reuse it when this returns; at most {@link #FRAME_LIMIT_BYTES}
-     */
-    default void store(Frame record) {
-        throw new IllegalStateException("this protocol stores no records");
-    }
-
-    /**
-     * Makes all records stable. Several calls may share one write to the disk.
-     *
-     * @return an increasing token. {@link Protocol#stored} is later called with this token or a greater one
-     */
-    default long sync() {
-        throw new IllegalStateException("this protocol stores no records");
-    }
-
-    /**
-     * Reports that the entries that are delivered from now on were ordered in another term. Within an epoch, a term and an index must identify an entry and all
-     * before it. The host compares them to find logs that have diverged, for example because disks were copied. Only for a protocol that stores records.
-     */
-    default void termBegins(long term) {}
-
-    /**
-     * Reports that this node lacks entries that another one has compacted. The host fetches a snapshot from there, see {@link Protocol#snapshotRecord}. Repeat
-     * the call for as long as that is so. Only for a protocol that stores records.
-     */
-    default void needsSnapshot(MemberId from) {}
-
-    /**
-     * Reports an undelivered atomic block that a leader's log replaces. It may have been acknowledged if another disk has lost data, so the host saves it
-     * before any record that is {@linkplain #store stored} after this call. Only for a protocol that stores records.
-     *
-     * @param block borrowed
-     * @param firstIndex the index that its first entry had
-     */
-    default void overwritten(Block block, long firstIndex) {}
 
     /**
      * Asks for a call of {@link Protocol#burstEnd}, or of {@link Protocol#prepare} before the start. Any thread may call this at any time, even

@@ -33,7 +33,7 @@ public interface ProtocolFactory {
 
     /**
      * True if protocols with these settings store records on disk. The host then provides the storage, and recovers the group from it after all
-     * members have crashed, see {@link Protocol#resume}.
+     * members have crashed, see {@link DurableProtocol#resume}.
      *
      * @param settings settings that were checked before
      */
@@ -57,6 +57,8 @@ public interface ProtocolFactory {
      * {@code context}.
      *
      * @param settings settings that were checked before
+     * @param context a {@link DurableContext} if the settings are {@linkplain #isDurable durable}
+     * @return a {@link DurableProtocol} in that case
      */
     Protocol create(Settings settings, MemberId self, ProtocolContext context);
 }

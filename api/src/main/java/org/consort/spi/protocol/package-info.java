@@ -3,7 +3,8 @@
  * order.
  *
  * <p>Start with {@link org.consort.spi.protocol.Protocol}. Test an implementation with the contract suite
- * {@code org.consort.testkit.protocol.ProtocolContract} and the simulator.
+ * {@code org.consort.testkit.protocol.ProtocolContract} and the simulator. Only a protocol with a log on disk needs
+ * {@link org.consort.spi.protocol.DurableProtocol}.
  */
 @Export
 @Version("0.2.0")

@@ -18,6 +18,7 @@ import org.consort.ring.RingFactory;
 import org.consort.simulation.SilentMemberTest.Failure;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.Slab;
+import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.check.SubmissionTag;
@@ -144,7 +145,7 @@ class LargeGroupTest {
                 .putLong(0)
                 .buffer();
         sim.call("a", machine -> {
-            machine.diskFails("planted", sim.clock().nowNanos());
+            ((DurableProtocol) machine).diskFails("planted", sim.clock().nowNanos());
             machine.frame(
                     view.members().get(1).id(),
                     Slab.copyOf(refusal),

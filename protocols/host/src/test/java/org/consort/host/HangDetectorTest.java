@@ -13,6 +13,7 @@ import org.consort.Group.State;
 import org.consort.MemberId;
 import org.consort.host.kernel.modules.ProtocolGuard;
 import org.consort.spi.Settings;
+import org.consort.spi.protocol.DurableContext;
 import org.consort.spi.protocol.ProtocolContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -96,8 +97,8 @@ class HangDetectorTest {
     }
 
     private void inProtocol(Consumer<ProtocolContext> code) {
-        var context = (ProtocolContext) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {ProtocolContext.class}, (proxy, method, arguments) -> {
+        var context = (DurableContext) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {DurableContext.class}, (proxy, method, arguments) -> {
                     host.run();
                     return null;
                 });

@@ -22,9 +22,11 @@ import org.consort.ProtocolStack;
 import org.consort.StackChangeResult;
 import org.consort.View;
 import org.consort.host.kernel.modules.InstalledProtocol;
+import org.consort.host.kernel.modules.ProtocolStandIn;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Settings;
 import org.consort.spi.model.ModelFactory;
+import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -352,13 +354,16 @@ class ProtocolFailureTest {
             enter(self.name(), "create");
             Protocol sound = new Sequencer.Factory().create(settings, self, context);
             return (Protocol) Proxy.newProxyInstance(
-                    Protocol.class.getClassLoader(), new Class<?>[] {Protocol.class}, (proxy, method, arguments) -> {
+                    Protocol.class.getClassLoader(),
+                    new Class<?>[] {DurableProtocol.class},
+                    (proxy, method, arguments) -> {
                         enter(self.name(), method.getName());
                         if (method.getName().equals("salvage")) {
                             return tails.getOrDefault(self.name(), UndeliveredTail.NONE);
                         }
                         try {
-                            return method.invoke(sound, arguments);
+                            boolean isForDisk = method.getDeclaringClass() == DurableProtocol.class;
+                            return method.invoke(isForDisk ? new ProtocolStandIn.Machine() : sound, arguments);
                         } catch (InvocationTargetException e) {
                             throw e.getCause();
                         }

@@ -50,7 +50,9 @@ final class CommitDelivery {
     private void reportVoters(VoterConfiguration stored) {
         if (durable.isDurable()) {
             isFounding = stored.voters().isEmpty() || stored.stage() == VoterSet.Stage.FOUNDING;
-            host.voters(stored.disks());
+            if (!host.isShut()) {
+                host.durable().voters(stored.disks());
+            }
         }
     }
 
@@ -142,8 +144,8 @@ final class CommitDelivery {
             LogEntry entry = log.at(++delivered);
             nextIndex = entry.nextIndex();
             any = true;
-            if (durable.isDurable() && entry.term() != log.termAt(delivered - 1)) {
-                host.termBegins(entry.term());
+            if (durable.isDurable() && !host.isShut() && entry.term() != log.termAt(delivered - 1)) {
+                host.durable().termBegins(entry.term());
             }
             if (entry.content() instanceof EntryContent.BlockEntry blockEntry) {
                 deliver(entry, blockEntry);

@@ -161,7 +161,7 @@ final class DurableState {
         }
         if (dirty) {
             dirty = false;
-            due.add(new PendingSync(host.sync(), termChanges, last, bytes));
+            due.add(new PendingSync(host.durable().sync(), termChanges, last, bytes));
         }
     }
 
@@ -191,7 +191,7 @@ final class DurableState {
 
     private void put() {
         bytes += record.length();
-        host.store(record);
+        host.durable().store(record);
         dirty = true;
     }
 }

@@ -154,7 +154,7 @@ final class Follower {
             LogEntry entry = log.at(position);
             if (entry.content() instanceof EntryContent.BlockEntry old
                     && old.block().level() == Delivery.ATOMIC) {
-                context.host().overwritten(old.block(), entry.index());
+                context.host().durable().overwritten(old.block(), entry.index());
             }
         }
         log.truncate(from);

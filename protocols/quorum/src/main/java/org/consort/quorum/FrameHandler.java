@@ -74,7 +74,7 @@ final class FrameHandler {
         } else if (term.hasDiverged(of)) {
             if (!machine.delivery.isMember()) {
                 // The logs may differ only in empty entries. The host takes no snapshot that lacks anything else.
-                context.host().needsSnapshot(from);
+                needsSnapshot(from);
             }
         } else if (follow(from, of, frame.unansweredNanos(), nowNanos)) {
             machine.follower.appendEntries(from, frame);
@@ -184,7 +184,7 @@ final class FrameHandler {
         in.atEnd();
         if (context.durable().isDurable()) {
             if (of >= term.number() && !machine.log.reaches(position, positionTerm)) {
-                context.host().needsSnapshot(from);
+                needsSnapshot(from);
             }
         } else if (of >= term.number()
                 && follow(from, of, 0, nowNanos)
@@ -261,5 +261,11 @@ final class FrameHandler {
         }
         machine.election.onLeaderContact(from, unansweredNanos, nowNanos);
         return true;
+    }
+
+    private void needsSnapshot(MemberId from) {
+        if (!context.host().isShut()) {
+            context.host().durable().needsSnapshot(from);
+        }
     }
 }

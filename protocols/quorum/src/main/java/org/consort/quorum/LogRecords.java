@@ -92,7 +92,7 @@ final class LogRecords {
         into.restore(number, in.getFlag() ? java.util.Optional.of(in.getId()) : java.util.Optional.empty());
     }
 
-    /** See {@link org.consort.spi.protocol.Protocol#snapshotRecord}. */
+    /** See {@link org.consort.spi.protocol.DurableProtocol#snapshotRecord}. */
     static byte[] ofSnapshot(RaftLog log, long delivered) {
         LogBase base = log.baseAfter(delivered);
         Frame record = new Frame();
@@ -100,7 +100,7 @@ final class LogRecords {
         return bytes(record);
     }
 
-    /** See {@link org.consort.spi.protocol.Protocol#recordsToKeep}. */
+    /** See {@link org.consort.spi.protocol.DurableProtocol#recordsToKeep}. */
     static List<byte[]> toKeep(TermState term, RaftLog log, long delivered) {
         Frame record = new Frame();
         term(record, term);

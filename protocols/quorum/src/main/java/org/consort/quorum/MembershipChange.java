@@ -60,7 +60,7 @@ final class MembershipChange {
                 && !mayHaveEnded();
     }
 
-    /** See {@link org.consort.spi.protocol.Protocol#changeVoters}. */
+    /** See {@link org.consort.spi.protocol.DurableProtocol#changeVoters}. */
     void request(List<VoterId> expected, List<VoterId> wanted, long nowNanos) {
         VoterSet now = log.storedConfig().disks();
         if (!mayChange()

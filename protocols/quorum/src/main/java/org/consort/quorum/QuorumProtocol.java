@@ -10,9 +10,9 @@ import org.consort.VoterId;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.GatedContext;
-import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>See {@code docs/internals/quorum.md}.
  */
-final class QuorumProtocol implements Protocol {
+final class QuorumProtocol implements DurableProtocol {
 
     private final QuorumSettings settings;
     private final MemberId self;

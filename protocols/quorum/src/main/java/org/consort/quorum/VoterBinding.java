@@ -49,7 +49,7 @@ final class VoterBinding {
         }
     }
 
-    /** This process, and those that the host has {@linkplain org.consort.spi.protocol.Protocol#replicas reported}. */
+    /** This process, and those that the host has {@linkplain org.consort.spi.protocol.DurableProtocol#replicas reported}. */
     Collection<Member> replicas() {
         return replicas.values();
     }

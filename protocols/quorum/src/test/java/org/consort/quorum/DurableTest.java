@@ -18,8 +18,9 @@ import org.consort.spi.Frame;
 import org.consort.spi.Settings;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.DurableContext;
+import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.EpochStart;
-import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.protocol.VoterSet;
@@ -41,7 +42,7 @@ class DurableTest {
             new View(LINE, 1, 1, View.Policy.MAJORITY, List.of(), 3, List.of(member(0, A), member(1, B), member(2, C)));
 
     /** A host whose disk completes a sync when the test says so. */
-    private static final class Host implements ProtocolContext {
+    private static final class Host implements DurableContext {
         final List<ByteBuffer> stored = new ArrayList<>();
         final List<String> sent = new ArrayList<>();
         final List<Long> delivered = new ArrayList<>();
@@ -92,6 +93,18 @@ class DurableTest {
         }
 
         @Override
+        public void voters(VoterSet voters) {}
+
+        @Override
+        public void termBegins(long term) {}
+
+        @Override
+        public void needsSnapshot(MemberId from) {}
+
+        @Override
+        public void overwritten(Block block, long firstIndex) {}
+
+        @Override
         public void install(View view) {}
 
         @Override
@@ -108,12 +121,12 @@ class DurableTest {
     }
 
     private final Host host = new Host();
-    private Protocol machine = make(B, host);
+    private DurableProtocol machine = make(B, host);
     private long now;
 
-    private static Protocol make(MemberId self, ProtocolContext host) {
+    private static DurableProtocol make(MemberId self, ProtocolContext host) {
         Settings settings = new Settings("protocol quorum", Map.of("storage", "durable"));
-        return new QuorumFactory().create(settings, self, host);
+        return (DurableProtocol) new QuorumFactory().create(settings, self, host);
     }
 
     private static Member member(int ordinal, MemberId id) {
@@ -233,7 +246,7 @@ class DurableTest {
     @Test
     void a_leader_counts_itself_when_its_entry_is_stable_and_not_before() {
         Host lone = new Host();
-        Protocol one = make(A, lone);
+        DurableProtocol one = make(A, lone);
         View alone = new View(LINE, 1, 1, View.Policy.MAJORITY, List.of(), 1, List.of(member(0, A)));
         one.start(new EpochStart(1, alone, 2, List.of()), 0);
         one.checkpoint();

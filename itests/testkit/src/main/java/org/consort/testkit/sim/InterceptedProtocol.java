@@ -6,6 +6,7 @@ import java.util.function.BiConsumer;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Settings;
+import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -41,7 +42,9 @@ public record InterceptedProtocol(String type, ProtocolFactory real, BiConsumer<
         before.accept(self.name(), "create");
         Protocol protocol = real.create(settings, self, context);
         return (Protocol) Proxy.newProxyInstance(
-                Protocol.class.getClassLoader(), new Class<?>[] {Protocol.class}, (proxy, method, arguments) -> {
+                Protocol.class.getClassLoader(),
+                new Class<?>[] {protocol instanceof DurableProtocol ? DurableProtocol.class : Protocol.class},
+                (proxy, method, arguments) -> {
                     before.accept(self.name(), method.getName());
                     try {
                         return method.invoke(protocol, arguments);

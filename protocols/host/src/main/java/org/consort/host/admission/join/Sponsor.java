@@ -258,7 +258,7 @@ public final class Sponsor implements MembershipListener {
         if (!canCatchUp()) {
             end(outgoing.joiner.id());
         } else if (outgoing.hasCaughtUp(nowNanos)) {
-            state.protocol().snapshotRecord().ifPresent(outgoing::complete);
+            state.durableProtocol().snapshotRecord().ifPresent(outgoing::complete);
         }
     }
 

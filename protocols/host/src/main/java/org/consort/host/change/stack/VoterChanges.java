@@ -171,7 +171,7 @@ public final class VoterChanges {
         } else {
             ByteWriter body = write(write(new ByteWriter(), open.expected()), open.wanted());
             peers.members().forEach(peer -> sender.send(peer.id, FrameKind.VOTERS, body, nowNanos));
-            state.protocol().changeVoters(open.expected(), open.wanted(), nowNanos);
+            state.durableProtocol().changeVoters(open.expected(), open.wanted(), nowNanos);
         }
     }
 
@@ -181,9 +181,10 @@ public final class VoterChanges {
         List<VoterId> wanted = read(in);
         in.atEnd();
         if (context.phase() == Phase.MEMBER
+                && state.isDurable()
                 && from.isMember()
                 && context.security().mayChange(from.id.name())) {
-            state.protocol().changeVoters(expected, wanted, nowNanos);
+            state.durableProtocol().changeVoters(expected, wanted, nowNanos);
         }
     }
 

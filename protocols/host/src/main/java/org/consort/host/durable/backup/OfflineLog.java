@@ -20,9 +20,9 @@ import org.consort.spi.Frame;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Settings;
 import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.DurableContext;
+import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.EpochStart;
-import org.consort.spi.protocol.Protocol;
-import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.protocol.UndeliveredTail;
@@ -50,7 +50,7 @@ public final class OfflineLog {
         // Nobody answers, so it does not matter for which voter the instance acts.
         MemberId self = new MemberId("offline", 0);
         Deliveries deliveries = new Deliveries(head.lastIndex());
-        Protocol machine = factory(head.stack().protocol())
+        DurableProtocol machine = (DurableProtocol) factory(head.stack().protocol())
                 .create(new Settings("the log", head.stack().settings()), self, deliveries);
         try {
             files.replay(machine::recovered);
@@ -87,7 +87,7 @@ public final class OfflineLog {
     }
 
     /** Collects what the protocol knows to be committed. */
-    private static final class Deliveries implements ProtocolContext {
+    private static final class Deliveries implements DurableContext {
         final List<UndeliveredTail.Entry> entries = new ArrayList<>();
         long lastIndex;
 
@@ -127,6 +127,18 @@ public final class OfflineLog {
 
         @Override
         public void store(Frame record) {}
+
+        @Override
+        public void voters(VoterSet voters) {}
+
+        @Override
+        public void termBegins(long term) {}
+
+        @Override
+        public void needsSnapshot(MemberId from) {}
+
+        @Override
+        public void overwritten(Block block, long firstIndex) {}
 
         @Override
         public void excluded(String why) {}

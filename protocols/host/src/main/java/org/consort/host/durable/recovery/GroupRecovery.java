@@ -41,8 +41,8 @@ import org.consort.host.kernel.state.GroupState;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.EpochStart;
-import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -243,7 +243,7 @@ public final class GroupRecovery implements MembershipListener {
         parkedTail = new UndeliveredTail(tail.progress(), GroupState.copyLogEntries(tail));
     }
 
-    private void resume(View view, long lastIndex, Function<Protocol, EpochLog> open) {
+    private void resume(View view, long lastIndex, Function<DurableProtocol, EpochLog> open) {
         replayedIndex = lastIndex;
         viewNanos = context.now();
         membership.resumeProtocol(
@@ -455,7 +455,7 @@ public final class GroupRecovery implements MembershipListener {
 
     // ---- if the log is too old
 
-    /** See {@link org.consort.spi.protocol.ProtocolContext#needsSnapshot}. */
+    /** See {@link org.consort.spi.protocol.DurableContext#needsSnapshot}. */
     public void needsSnapshot(MemberId from) {
         snapshotSource = context.phase() == Phase.MEMBER
                 ? Optional.of(from)
@@ -487,7 +487,7 @@ public final class GroupRecovery implements MembershipListener {
 
     /** Stops voting and acknowledging, because the models get another node's state. If that fails, the next incarnation reads the log again. */
     public void beginTransfer() {
-        kept = Optional.of(state.hasProtocol() ? state.protocol().recordsToKeep() : List.of());
+        kept = Optional.of(state.hasProtocol() ? state.durableProtocol().recordsToKeep() : List.of());
         copyTail();
         replicas.freeze(true);
         stopProtocol();
@@ -536,7 +536,7 @@ public final class GroupRecovery implements MembershipListener {
         }
     }
 
-    /** See {@link org.consort.spi.protocol.ProtocolContext#overwritten}. */
+    /** See {@link org.consort.spi.protocol.DurableContext#overwritten}. */
     public void overwritten(Block block, long firstIndex) {
         EntryFormatter formatter = new EntryFormatter();
         formatter.addSenders(state.view());

@@ -5,7 +5,7 @@ import org.consort.host.base.runtime.Disk;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.spi.MemoryShare;
-import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.DurableProtocol;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +31,7 @@ final class LogCompactor {
     private final MemberContext context;
     private final Runnable stored;
     private final EpochLog epochLog;
-    private final Protocol machine;
+    private final DurableProtocol machine;
     private final boolean continues;
     private final Disk disk;
     private Step step = Step.IDLE;
@@ -49,7 +49,12 @@ final class LogCompactor {
      * @param stored runs when a snapshot is on disk
      */
     LogCompactor(
-            MemberContext context, Disk disk, EpochLog epochLog, Protocol machine, boolean continues, Runnable stored) {
+            MemberContext context,
+            Disk disk,
+            EpochLog epochLog,
+            DurableProtocol machine,
+            boolean continues,
+            Runnable stored) {
         this.context = context;
         this.stored = stored;
         this.disk = disk;

@@ -17,6 +17,7 @@ import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.modules.ProtocolStandIn;
 import org.consort.spi.Settings;
 import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogStorage.class);
 
-    private record Kept(EpochLog epochLog, Protocol machine) {}
+    private record Kept(EpochLog epochLog, DurableProtocol machine) {}
 
     private final MemberContext context;
     private final Conditions.Source failing;
@@ -115,13 +116,14 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
             return Optional.empty();
         }
         EpochLog epochLog = new EpochLog(0, folder, this);
-        all.add(new Kept(epochLog, machine));
-        present = new LogCompactor(context, disk, epochLog, machine, continues, snapshotStored);
+        DurableProtocol durable = (DurableProtocol) machine;
+        all.add(new Kept(epochLog, durable));
+        present = new LogCompactor(context, disk, epochLog, durable, continues, snapshotStored);
         return Optional.of(epochLog);
     }
 
     /** Reopens the epoch log of a machine that is recovered from it. */
-    public EpochLog reopen(EpochLogFiles files, long snapshotBytes, Protocol machine) {
+    public EpochLog reopen(EpochLogFiles files, long snapshotBytes, DurableProtocol machine) {
         EpochLog epochLog = new EpochLog(files.lastGeneration(), folder, this);
         epochLog.resumeAfter(files);
         all.add(new Kept(epochLog, machine));
@@ -306,7 +308,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
         machineOf(epochLog).ifPresent(machine -> machine.diskFails(why, context.now()));
     }
 
-    private Optional<Protocol> machineOf(EpochLog epochLog) {
+    private Optional<DurableProtocol> machineOf(EpochLog epochLog) {
         for (Kept kept : all) {
             if (kept.epochLog() == epochLog) {
                 return Optional.of(kept.machine());

@@ -28,16 +28,16 @@ public interface EpochListener {
     /** A view of the current epoch was installed. */
     void installed(View view);
 
-    /** See {@link ProtocolContext#voters}. */
+    /** See {@link org.consort.spi.protocol.DurableContext#voters}. */
     default void votersChanged(VoterSet before, VoterSet now) {}
 
-    /** See {@link ProtocolContext#termBegins}. */
+    /** See {@link org.consort.spi.protocol.DurableContext#termBegins}. */
     default void termBegins(long term) {}
 
-    /** See {@link ProtocolContext#needsSnapshot}. */
+    /** See {@link org.consort.spi.protocol.DurableContext#needsSnapshot}. */
     default void needsSnapshot(MemberId from) {}
 
-    /** See {@link ProtocolContext#overwritten}. */
+    /** See {@link org.consort.spi.protocol.DurableContext#overwritten}. */
     default void overwritten(Block block, long firstIndex) {}
 
     /** This member was excluded from the group. */

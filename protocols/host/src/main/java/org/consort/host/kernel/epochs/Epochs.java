@@ -25,9 +25,10 @@ import org.consort.host.kernel.modules.ProtocolStandIn;
 import org.consort.host.kernel.modules.ResolvedStack;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.DurableContext;
+import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
-import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.protocol.VoterSet;
@@ -42,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 public final class Epochs {
 
     /** One machine and its epoch. */
-    private final class Epoch implements ProtocolContext {
+    private final class Epoch implements DurableContext {
         final long number;
         final List<Block> deliveredTooLate = new ArrayList<>();
         final ResolvedStack stack;
@@ -63,6 +64,10 @@ public final class Epochs {
 
         void create() {
             machine = guard.create(stack.factory(), stack.settings(), self, this);
+        }
+
+        DurableProtocol durable() {
+            return (DurableProtocol) machine();
         }
 
         RecordLog log() {
@@ -282,17 +287,17 @@ public final class Epochs {
             ResolvedStack stack,
             EpochStart start,
             Member process,
-            Function<Protocol, ? extends RecordLog> open,
+            Function<DurableProtocol, ? extends RecordLog> open,
             long nowNanos) {
         Epoch made = newEpoch(stack, start.epoch(), start.view());
         made.create();
-        made.epochLog = open.apply(made.machine());
+        made.epochLog = open.apply(made.durable());
         current = made;
-        made.machine().resume(start, process, nowNanos);
+        made.durable().resume(start, process, nowNanos);
         reportReplicas(made, nowNanos);
     }
 
-    /** See {@link Protocol#replicas}. */
+    /** See {@link org.consort.spi.protocol.DurableProtocol#replicas}. */
     public void replicas(List<Member> present, long nowNanos) {
         if (!present.equals(replicas)) {
             replicas = present;
@@ -303,7 +308,7 @@ public final class Epochs {
 
     private void reportReplicas(@Nullable Epoch to, long nowNanos) {
         if (current != null && to != null && to.epochLog != null) {
-            to.machine().replicas(replicas, nowNanos);
+            to.durable().replicas(replicas, nowNanos);
         }
     }
 

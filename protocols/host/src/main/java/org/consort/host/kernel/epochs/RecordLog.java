@@ -1,13 +1,12 @@
 package org.consort.host.kernel.epochs;
 
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.ProtocolContext;
 
 /** Where the protocol of one durable epoch writes its records. Group's thread. */
 public interface RecordLog {
-    /** See {@link ProtocolContext#store}. */
+    /** See {@link org.consort.spi.protocol.DurableContext#store}. */
     void store(Frame record);
 
-    /** See {@link ProtocolContext#sync}. */
+    /** See {@link org.consort.spi.protocol.DurableContext#sync}. */
     long sync();
 }

@@ -25,8 +25,8 @@ import org.consort.host.kernel.peers.Peer;
 import org.consort.host.kernel.peers.Peers;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.kernel.submission.SubmissionQueue;
+import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.EpochStart;
-import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -135,7 +135,7 @@ public final class Membership {
     }
 
     /** See {@link Epochs#restart}. */
-    public void resumeProtocol(EpochStart start, Function<Protocol, ? extends RecordLog> open) {
+    public void resumeProtocol(EpochStart start, Function<DurableProtocol, ? extends RecordLog> open) {
         epochs.restart(state.stack(), start, context.introduction(), open, context.now());
     }
 
@@ -145,7 +145,7 @@ public final class Membership {
         state.stalled("");
     }
 
-    /** See {@link Protocol#replicas}. */
+    /** See {@link org.consort.spi.protocol.DurableProtocol#replicas}. */
     public void replicas(List<Member> present, long nowNanos) {
         epochs.replicas(present, nowNanos);
     }

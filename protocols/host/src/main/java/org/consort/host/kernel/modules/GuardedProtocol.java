@@ -14,6 +14,7 @@ import org.consort.VoterId;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -22,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Passes the host's calls to a protocol across a {@link ProtocolGuard}. Calls on the hot path allocate nothing. */
-public final class GuardedProtocol implements Protocol {
+public final class GuardedProtocol implements DurableProtocol {
 
     private static final Logger LOG = LoggerFactory.getLogger(GuardedProtocol.class);
 
@@ -39,6 +40,10 @@ public final class GuardedProtocol implements Protocol {
     /** A protocol that can't release its resources must not keep its member from continuing or ending. */
     public static void logCleanupFailure(Throwable e) {
         LOG.error("CONSORT-H120 a protocol failed to shut down, and may have leaked memory", e);
+    }
+
+    private DurableProtocol durable() {
+        return (DurableProtocol) protocol;
     }
 
     private void report(Throwable e) {
@@ -188,7 +193,7 @@ public final class GuardedProtocol implements Protocol {
 
     @Override
     public void changeVoters(List<VoterId> expected, List<VoterId> wanted, long nowNanos) {
-        run(() -> protocol.changeVoters(expected, wanted, nowNanos));
+        run(() -> durable().changeVoters(expected, wanted, nowNanos));
     }
 
     @Override
@@ -203,42 +208,42 @@ public final class GuardedProtocol implements Protocol {
 
     @Override
     public boolean checkpoint() {
-        return call(() -> protocol.checkpoint());
+        return call(() -> durable().checkpoint());
     }
 
     @Override
     public void stored(long token, long nowNanos) {
-        run(() -> protocol.stored(token, nowNanos));
+        run(() -> durable().stored(token, nowNanos));
     }
 
     @Override
     public void diskFails(String why, long nowNanos) {
-        run(() -> protocol.diskFails(why, nowNanos));
+        run(() -> durable().diskFails(why, nowNanos));
     }
 
     @Override
     public void recovered(Slab slab, int offset, int length) {
-        decode(() -> protocol.recovered(slab, offset, length));
+        decode(() -> durable().recovered(slab, offset, length));
     }
 
     @Override
     public void resume(EpochStart start, Member self, long nowNanos) {
-        decode(() -> protocol.resume(start, self, nowNanos));
+        decode(() -> durable().resume(start, self, nowNanos));
     }
 
     @Override
     public void replicas(List<Member> present, long nowNanos) {
-        run(() -> protocol.replicas(present, nowNanos));
+        run(() -> durable().replicas(present, nowNanos));
     }
 
     @Override
     public Optional<byte[]> snapshotRecord() {
-        return call(() -> protocol.snapshotRecord());
+        return call(() -> durable().snapshotRecord());
     }
 
     @Override
     public List<byte[]> recordsToKeep() {
-        return call(() -> protocol.recordsToKeep());
+        return call(() -> durable().recordsToKeep());
     }
 
     @Override

@@ -7,8 +7,9 @@ import java.util.function.BiConsumer;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Settings;
+import org.consort.spi.protocol.DurableContext;
+import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.Protocol;
-import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,7 @@ public final class ProtocolGuard {
     }
 
     /** Creates a protocol that the member needs. An exception counts as a failure of the protocol. */
-    public Protocol create(ProtocolFactory factory, Settings settings, MemberId self, ProtocolContext context) {
+    public Protocol create(ProtocolFactory factory, Settings settings, MemberId self, DurableContext context) {
         try {
             return prepare(factory, settings, self, context);
         } catch (Exception | Error e) {
@@ -71,10 +72,13 @@ public final class ProtocolGuard {
     }
 
     /** Creates a protocol that the member can do without. */
-    public Protocol prepare(ProtocolFactory factory, Settings settings, MemberId self, ProtocolContext context) {
+    public Protocol prepare(ProtocolFactory factory, Settings settings, MemberId self, DurableContext context) {
         enter(factory);
         try {
             Protocol made = factory.create(settings, self, new GuardedContext(context, factory, this));
+            if (!(made instanceof DurableProtocol) && factory.isDurable(settings)) {
+                throw new IllegalArgumentException("its settings are durable, but it is no DurableProtocol");
+            }
             return factory instanceof ProtocolStandIn ? made : new GuardedProtocol(made, factory, this);
         } finally {
             exit();

@@ -6,10 +6,12 @@ import java.util.Optional;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.VoterId;
 import org.consort.spi.Settings;
 import org.consort.spi.Slab;
 import org.consort.spi.WireVersion;
 import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
@@ -38,7 +40,7 @@ public record ProtocolStandIn(String type, WireVersion wire) implements Protocol
      * nothing: it has acknowledged nothing, so there is nothing that it could forget. The {@link
      * org.consort.host.kernel.membership.ProtocolDriver} keeps the frames for it.
      */
-    public static final class Machine implements Protocol {
+    public static final class Machine implements DurableProtocol {
 
         private Optional<EpochStart> kept = Optional.empty();
 
@@ -85,6 +87,43 @@ public record ProtocolStandIn(String type, WireVersion wire) implements Protocol
 
         @Override
         public void leave(long nowNanos) {}
+
+        @Override
+        public boolean checkpoint() {
+            return false;
+        }
+
+        @Override
+        public void stored(long token, long nowNanos) {}
+
+        @Override
+        public void diskFails(String why, long nowNanos) {}
+
+        @Override
+        public void recovered(Slab slab, int offset, int length) {
+            throw new IllegalStateException("a protocol that is being replaced can't read its log");
+        }
+
+        @Override
+        public void resume(EpochStart start, Member self, long nowNanos) {
+            throw new IllegalStateException("a protocol that is being replaced can't read its log");
+        }
+
+        @Override
+        public void replicas(List<Member> present, long nowNanos) {}
+
+        @Override
+        public Optional<byte[]> snapshotRecord() {
+            return Optional.empty();
+        }
+
+        @Override
+        public List<byte[]> recordsToKeep() {
+            return List.of();
+        }
+
+        @Override
+        public void changeVoters(List<VoterId> expected, List<VoterId> wanted, long nowNanos) {}
 
         @Override
         public void deadline(long nowNanos) {}

@@ -38,6 +38,7 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.Settings;
 import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.consort.spi.protocol.VoterSet;
@@ -263,6 +264,11 @@ public final class GroupState implements GroupSnapshot.Source {
         return epochs.protocol().orElseThrow();
     }
 
+    /** Only while the group {@link #isDurable}. */
+    public DurableProtocol durableProtocol() {
+        return (DurableProtocol) protocol();
+    }
+
     /** True at a member, and at a node that has resumed the protocol from its log. */
     public boolean hasProtocol() {
         return epochs.machine() != null;
@@ -446,7 +452,7 @@ public final class GroupState implements GroupSnapshot.Source {
         return adoptStack(change.stack());
     }
 
-    /** See {@link org.consort.spi.protocol.ProtocolContext#termBegins}. */
+    /** See {@link org.consort.spi.protocol.DurableContext#termBegins}. */
     public void termBegins(long term) {
         lineage().termBegins(lastIndex() + 1, epoch(), term);
     }
