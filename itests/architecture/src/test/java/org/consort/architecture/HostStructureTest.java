@@ -111,7 +111,9 @@ class HostStructureTest {
             }
         });
 
-        assertEquals(Set.of("ConsortNode", "HostedGroup", "StackRequests", "member.MemberChannelHandler"), users);
+        assertEquals(
+                Set.of("ConsortNode", "HostedGroup", "StackRequests", "member.MemberChannelHandler", "member.Upcalls"),
+                users);
     }
 
     @Test

@@ -32,7 +32,7 @@ final class Sources {
     /** The hot calls: a record there would be one more object for every frame. */
     static final Set<String> WIDE_BY_DESIGN = Set.of("Protocol.frame", "FrameDispatcher.dispatch");
 
-    private static final Set<String> ASSEMBLERS = Set.of("LocalMember");
+    private static final Set<String> ASSEMBLERS = Set.of("Parts");
 
     private static final Set<String> EMPTY_NAMES = Set.of("Manager", "Util", "Utils", "Helper", "Impl");
     private static final Set<String> TESTS = Set.of("Test", "ParameterizedTest", "RepeatedTest", "TestFactory");

@@ -2,7 +2,6 @@ package org.consort.host.member;
 
 import org.consort.host.base.runtime.InvariantViolation;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 
 /**
  * The event loop of the group's thread. It handles frames and events as they arrive. At the end of each burst it sends
@@ -67,7 +66,7 @@ final class DutyCycle {
 
     /** Ends a burst of frames, events or tasks. */
     void end() {
-        if (inCycle || context.phase() == Phase.OVER) {
+        if (inCycle || context.hasEnded()) {
             return;
         }
         InvariantViolation.check(
@@ -96,7 +95,7 @@ final class DutyCycle {
         work.deadline(now);
         if (now >= nextTickNanos) {
             long lateNanos = now - nextTickNanos;
-            nextTickNanos = context.phase() == Phase.JOINING ? now + joinTickNanos : tickAfter(now, tickNanos);
+            nextTickNanos = context.isJoining() ? now + joinTickNanos : tickAfter(now, tickNanos);
             tickedNanos = now;
             thread = Thread.currentThread();
             work.tick(now, lateNanos);
@@ -131,7 +130,7 @@ final class DutyCycle {
     }
 
     private void arm() {
-        if (context.phase() == Phase.OVER) {
+        if (context.hasEnded()) {
             return;
         }
         long next = Math.min(nextTickNanos, work.nextDeadlineNanos());

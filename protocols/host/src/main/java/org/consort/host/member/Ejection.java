@@ -8,7 +8,6 @@ import org.consort.host.base.metrics.GroupCounters.Count;
 import org.consort.host.kernel.context.Conditions;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.ordering.VoteAnswers;
 import org.consort.host.kernel.peers.Peer;
 import org.consort.host.kernel.peers.Peers;
@@ -66,7 +65,7 @@ final class Ejection {
         String cut = because.length() > WHY_LIMIT ? because.substring(0, WHY_LIMIT) + "…" : because;
         if (state.isDurable() && member.name().equals(context.self().name())) {
             context.notes().distrust(true);
-            if (context.phase() == Phase.JOINING && state.hasProtocol()) {
+            if (context.isJoining() && state.hasProtocol()) {
                 // Another incarnation would only apply the same log again.
                 return;
             }
@@ -89,7 +88,7 @@ final class Ejection {
             return;
         }
         context.ejected(false, why);
-        if (context.phase() == Phase.JOINING) {
+        if (context.isJoining()) {
             context.finish(End.EJECTED, why);
         } else if (state.isAlone()) {
             remainAsLastMember();

@@ -1,6 +1,8 @@
 package org.consort.host.member;
 
+import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.consort.MemberId;
@@ -10,7 +12,7 @@ import org.consort.host.base.network.NetworkPath;
 import org.consort.host.base.wire.FrameKind;
 import org.consort.host.durable.recovery.Replicas;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
+import org.consort.host.kernel.context.Phase;
 import org.consort.host.kernel.membership.ProtocolDriver;
 import org.consort.host.kernel.peers.Peer;
 import org.consort.host.kernel.peers.Peers;
@@ -36,7 +38,7 @@ final class FrameDispatcher {
     private final GroupState state;
     private final Replicas replicas;
     private final Joiner joiner;
-    private final Map<Integer, Consumer<Received>> handlers = new HashMap<>();
+    private final Map<Integer, Map<Phase, Consumer<Received>>> handlers = new HashMap<>();
 
     FrameDispatcher(
             MemberContext context,
@@ -53,19 +55,34 @@ final class FrameDispatcher {
         this.joiner = joiner;
     }
 
-    /** Frames of this kind are accepted from any node. */
-    void fromAnyNode(int kind, Consumer<Received> handler) {
-        handlers.put(kind, handler);
+    /** Where to register the handlers for these phases. A frame that only other phases handle is ignored. */
+    Routes in(Phase... phases) {
+        return new Routes(List.of(phases));
     }
 
-    /** Frames of this kind are accepted from peers only, and are otherwise ignored. */
-    void fromPeer(int kind, PeerHandler handler) {
-        fromAnyNode(kind, frame -> {
-            Peer peer = peers.find(frame.from());
-            if (peer != null) {
-                handler.handle(peer, frame.body(), frame.nowNanos());
-            }
-        });
+    /** The handlers of some phases. */
+    final class Routes {
+        private final List<Phase> phases;
+
+        private Routes(List<Phase> phases) {
+            this.phases = phases;
+        }
+
+        /** Frames of this kind are accepted from any node. */
+        void fromAnyNode(int kind, Consumer<Received> handler) {
+            phases.forEach(phase -> handlers.computeIfAbsent(kind, same -> new EnumMap<>(Phase.class))
+                    .put(phase, handler));
+        }
+
+        /** Frames of this kind are accepted from peers only, and are otherwise ignored. */
+        void fromPeer(int kind, PeerHandler handler) {
+            fromAnyNode(kind, frame -> {
+                Peer peer = peers.find(frame.from());
+                if (peer != null) {
+                    handler.handle(peer, frame.body(), frame.nowNanos());
+                }
+            });
+        }
     }
 
     /**
@@ -98,11 +115,11 @@ final class FrameDispatcher {
                     length - FrameKind.HEADER);
             return;
         }
-        Consumer<Received> handler = handlers.get(kind);
+        Consumer<Received> handler = handlers.getOrDefault(kind, Map.of()).get(context.phase());
         if (handler != null) {
             handler.accept(new Received(
                     from, path, new ByteReader(slab, body, length - FrameKind.HEADER), slab, context.now()));
-        } else if (peer != null) {
+        } else if (peer != null && !handlers.containsKey(kind)) {
             throw new MalformedException("frame kind " + kind + " is unknown");
         }
     }
@@ -122,7 +139,7 @@ final class FrameDispatcher {
         Peer peer = peers.find(from);
         return peer != null && (peer.isMember() || peer.wasMember())
                 || replicas.hears(from, context.now())
-                        && (context.phase() == Phase.MEMBER
+                        && (context.isServing()
                                 || !context.executors().callbacks().lag() && !state.isLogTooLong());
     }
 }

@@ -5,7 +5,6 @@ import org.consort.Outcome.Reason;
 import org.consort.host.admission.policy.MemberEnd;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.kernel.submission.SubmissionQueue;
 import org.slf4j.Logger;
@@ -47,7 +46,7 @@ final class GracefulLeave {
         leaveUntilNanos = now + limit;
         LOG.info("group={} member={} leaves", context.name(), context.self());
         submissions.refuse(Reason.NOT_A_MEMBER, "this node is leaving the group");
-        if (context.phase() == Phase.JOINING) {
+        if (context.isJoining()) {
             context.finish(End.LEFT, "left before joining");
         } else {
             tick(now);
@@ -55,7 +54,7 @@ final class GracefulLeave {
     }
 
     void tick(long nowNanos) {
-        if (!context.isLeaveRequested() || context.phase() != Phase.MEMBER) {
+        if (!context.isLeaveRequested() || !context.isServing()) {
             return;
         }
         if (nowNanos >= leaveUntilNanos) {

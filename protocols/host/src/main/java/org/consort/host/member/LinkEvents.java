@@ -1,20 +1,15 @@
 package org.consort.host.member;
 
+import java.util.function.Supplier;
 import org.consort.MemberId;
-import org.consort.host.admission.discovery.PartitionProbe;
-import org.consort.host.admission.join.Joiner;
 import org.consort.host.admission.join.Sponsor;
-import org.consort.host.admission.merge.PartitionMerge;
 import org.consort.host.base.network.NetworkPath;
 import org.consort.host.change.update.TransportBundleUpdate;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.epochs.Epochs;
-import org.consort.host.kernel.membership.Heartbeats;
 import org.consort.host.kernel.peers.FrameSender;
 import org.consort.host.kernel.peers.Peer;
 import org.consort.host.kernel.peers.Peers;
-import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.CrashEvidence;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,34 +25,25 @@ final class LinkEvents {
     private final Peers peers;
     private final FrameSender sender;
     private final Epochs epochs;
-    private final Joiner joiner;
     private final Sponsor sponsor;
-    private final PartitionMerge merge;
-    private final PartitionProbe probe;
-    private final Heartbeats heartbeats;
     private final TransportBundleUpdate transportUpdate;
+    private final Supplier<Role> role;
 
     LinkEvents(
             MemberContext context,
             Peers peers,
             FrameSender sender,
             Epochs epochs,
-            Joiner joiner,
             Sponsor sponsor,
-            PartitionMerge merge,
-            PartitionProbe probe,
-            Heartbeats heartbeats,
-            TransportBundleUpdate transportUpdate) {
+            TransportBundleUpdate transportUpdate,
+            Supplier<Role> role) {
         this.context = context;
         this.peers = peers;
         this.sender = sender;
         this.epochs = epochs;
-        this.joiner = joiner;
         this.sponsor = sponsor;
-        this.merge = merge;
-        this.probe = probe;
-        this.heartbeats = heartbeats;
         this.transportUpdate = transportUpdate;
+        this.role = role;
     }
 
     /** The link to a node is up. */
@@ -74,19 +60,13 @@ final class LinkEvents {
         transportUpdate.linked(peer);
         peers.markDirty();
         sponsor.linked(peer, context.now());
-        if (context.phase() == Phase.JOINING) {
-            joiner.tick(context.now());
-        } else if (!known.isMember()) {
-            heartbeats.sendWithAddress(known, context.now());
-        }
+        role.get().linkUp(known, context.now());
     }
 
     /** The link from a node is up. */
     void inboundUp(MemberId peer, NetworkPath on) {
         peers.inbound(peer, on, true);
-        if (context.phase() == Phase.JOINING) {
-            joiner.tick(context.now());
-        }
+        role.get().inboundUp(context.now());
     }
 
     /** The link to a node has room again. */
@@ -101,7 +81,7 @@ final class LinkEvents {
      * The channel has evidence of a crash. Returns true if that is new, and has to be handled as a {@link PeerLoss}.
      */
     boolean isNewCrash(MemberId peer, NetworkPath on, CrashEvidence evidence) {
-        Peer known = context.phase() == Phase.OVER ? null : peers.find(peer);
+        Peer known = context.hasEnded() ? null : peers.find(peer);
         if (known == null || !known.isAway()) {
             on.refusedBy(peer);
         }
@@ -140,23 +120,5 @@ final class LinkEvents {
             known.linkDown();
         }
         peers.markDirty();
-    }
-
-    /** A node was reached at an address. */
-    void greeted(String address, MemberId peer, NetworkPath on) {
-        if (context.phase() == Phase.JOINING) {
-            joiner.greeted(on, address, peer, context.now());
-        } else {
-            probe.greeted(on, address, peer, context.now());
-        }
-    }
-
-    /** No node was reached at an address. */
-    void refused(String address, ChannelHandler.ConnectFailure refusal, String why, NetworkPath on) {
-        if (context.phase() == Phase.JOINING) {
-            joiner.connectFailed(on.address(address), refusal, why, context.now());
-        } else if (refusal == ChannelHandler.ConnectFailure.DENIED) {
-            merge.denied(address, why, context.now());
-        }
     }
 }

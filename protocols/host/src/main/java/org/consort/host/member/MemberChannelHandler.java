@@ -10,7 +10,6 @@ import org.consort.host.base.network.NetworkPath;
 import org.consort.host.base.network.TransportAddress;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.GroupContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
@@ -65,7 +64,7 @@ public final class MemberChannelHandler implements ChannelHandler {
         LocalMember of = local;
         if (of == null) {
             begin(channel);
-        } else if (of.context().phase() == Phase.OVER) {
+        } else if (of.context().hasEnded()) {
             channel.close();
         } else {
             of.opened(pathOver(channel));
@@ -92,7 +91,7 @@ public final class MemberChannelHandler implements ChannelHandler {
     public void frame(MemberId from, Slab slab, int offset, int length) {
         LocalMember to = local;
         NetworkPath on = path;
-        if (to == null || on == null || to.context().phase() == Phase.OVER) {
+        if (to == null || on == null || to.context().hasEnded()) {
             return;
         }
         try {
@@ -145,7 +144,7 @@ public final class MemberChannelHandler implements ChannelHandler {
 
     private void handle(String what, MemberId peer, PeerLoss loss) {
         LocalMember to = local;
-        if (to == null || to.context().phase() == Phase.OVER) {
+        if (to == null || to.context().hasEnded()) {
             return;
         }
         try {
@@ -159,12 +158,21 @@ public final class MemberChannelHandler implements ChannelHandler {
 
     @Override
     public void greeted(String address, MemberId peer) {
-        handle("a greeting of " + address, to -> to.links.greeted(address, peer, path()));
+        handle(
+                "a greeting of " + address,
+                to -> to.role().greeted(path(), address, peer, to.context().now()));
     }
 
     @Override
     public void refused(String address, ConnectFailure refusal, String why) {
-        handle("a refusal of " + address, to -> to.links.refused(address, refusal, why, path()));
+        handle(
+                "a refusal of " + address,
+                to -> to.role()
+                        .refused(
+                                path().address(address),
+                                refusal,
+                                why,
+                                to.context().now()));
     }
 
     @Override
@@ -202,7 +210,7 @@ public final class MemberChannelHandler implements ChannelHandler {
 
     private void handle(String what, Event event) {
         LocalMember to = local;
-        if (to == null || to.context().phase() == Phase.OVER) {
+        if (to == null || to.context().hasEnded()) {
             return;
         }
         try {

@@ -13,7 +13,6 @@ import org.consort.host.base.runtime.Environment;
 import org.consort.host.base.wire.FrameKind;
 import org.consort.host.base.wire.MemberReport;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.context.MembershipListener;
 import org.consort.host.kernel.epochs.Epochs;
 import org.consort.host.kernel.peers.FailureDetector;
@@ -106,7 +105,7 @@ final class MemberStatistics implements MembershipListener {
 
     /** Sends this member's report to the others. */
     private void sendReport(Map<String, String> ofProtocol, long nowNanos) {
-        if (context.phase() != Phase.MEMBER) {
+        if (!context.isServing()) {
             return;
         }
         windowBytes = ofProtocol.entrySet().stream()

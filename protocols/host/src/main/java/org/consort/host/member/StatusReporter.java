@@ -9,7 +9,6 @@ import org.consort.Group.Condition.Kind;
 import org.consort.View;
 import org.consort.host.kernel.context.Conditions;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.context.MembershipListener;
 import org.consort.host.kernel.ordering.OrderingWatchdog;
 import org.consort.host.kernel.state.GroupState;
@@ -131,8 +130,7 @@ final class StatusReporter implements MembershipListener {
 
     /** Reports whether the group can continue, and why not. */
     void report() {
-        if (context.phase() == Phase.JOINING
-                || state.isBrieflyStalled() && context.status().state() == Group.State.ACTIVE) {
+        if (context.isJoining() || state.isBrieflyStalled() && context.status().state() == Group.State.ACTIVE) {
             return;
         }
         String stalled = state.stalled();

@@ -10,7 +10,6 @@ import org.consort.View;
 import org.consort.host.base.network.NetworkPath;
 import org.consort.host.base.network.TransportAddress;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.context.MembershipListener;
 import org.consort.host.kernel.peers.NetworkPaths;
 import org.consort.host.kernel.peers.Peers;
@@ -57,7 +56,7 @@ public final class PartitionProbe implements MembershipListener {
 
     public void tick(long nowNanos, boolean isBlocked) {
         search.probeFirstSeed(nowNanos);
-        if (nowNanos < nextProbeNanos || context.phase() != Phase.MEMBER) {
+        if (nowNanos < nextProbeNanos || !context.isServing()) {
             return;
         }
 

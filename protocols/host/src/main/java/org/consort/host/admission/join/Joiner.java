@@ -38,7 +38,7 @@ import org.consort.host.durable.recovery.TransportRedirect;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.HostSettings.Found;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
+import org.consort.host.kernel.context.Phase;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.membership.Membership;
 import org.consort.host.kernel.membership.PeerLinks;
@@ -83,7 +83,6 @@ public final class Joiner {
     private @Nullable StateReceiver receiver;
     private Optional<String> denied = Optional.empty();
     private int stalls;
-    private boolean isCatchingUp;
 
     public Joiner(
             MemberContext context,
@@ -112,15 +111,9 @@ public final class Joiner {
 
     // ---- 1. search
 
-    /** Called at every tick while this node is not a member, and when a link comes up. */
-    public void tick(long nowNanos) {
-        if (recovery.isReading() || crashReports.isReading()) {
-            return;
-        }
-        StateReceiver coming = receiver;
-        if (coming != null) {
-            coming.tick(nowNanos);
-        } else if (!isRestoring()) {
+    /** Called at every tick while this node looks for the group, and when a link comes up. */
+    public void search(long nowNanos) {
+        if (!crashReports.isReading() && !models.isRestoring()) {
             if (recovery.hasLog()) {
                 state.memberAddresses().forEach(search::addCandidate);
             }
@@ -179,10 +172,10 @@ public final class Joiner {
 
     // ---- 2. answer
 
-    /** A node answered. */
+    /** A node answered while this one looks for the group. */
     public void answered(MemberId from, JoinResponse response, long nowNanos) {
         Optional<Seed> seed = search.seedOf(from);
-        if (context.phase() != Phase.JOINING || receiver != null || isRestoring() || seed.isEmpty()) {
+        if (models.isRestoring() || seed.isEmpty()) {
             return;
         }
         search.learnFrom(response);
@@ -204,7 +197,7 @@ public final class Joiner {
             case ELSEWHERE -> redirected(seed.get(), response);
             case ACCEPTED -> accepted(from, response);
         }
-        if (context.phase() == Phase.JOINING) {
+        if (context.isJoining()) {
             askNext(nowNanos);
             endRound(nowNanos);
         }
@@ -219,9 +212,11 @@ public final class Joiner {
             if (recovery.hasLog()) {
                 // The group has changed to a stack in memory.
                 recovery.beginTransfer();
+            } else {
+                context.enter(Phase.RECEIVING);
             }
             state.missing().learn(response.others());
-            receiver = new StateReceiver(context, state, retained, models, peers, this, by);
+            receiver = new StateReceiver(context, state, retained, models, peers, this, by, false);
             context.explain(by + " is admitting this node; waiting for the group's state");
         }
     }
@@ -248,22 +243,16 @@ public final class Joiner {
     /** This node's log is too old: fetches another node's state. */
     public void catchUp(MemberId from, long nowNanos) {
         if (peers.send(from, FrameKind.CATCH_UP, new ByteWriter(), nowNanos)) {
-            isCatchingUp = true;
             recovery.beginTransfer();
-            receiver = new StateReceiver(context, state, retained, models, peers, this, from);
+            receiver = new StateReceiver(context, state, retained, models, peers, this, from, true);
             context.explain("this node's log is too old; waiting for the state of " + from);
         }
-    }
-
-    boolean isCatchingUp() {
-        return isCatchingUp;
     }
 
     /** See {@link GroupRecovery#caughtUp}. */
     void caughtUp(byte[] checkpoint) {
         close();
         search.restart(context.now());
-        isCatchingUp = false;
         recovery.caughtUp(checkpoint);
     }
 
@@ -274,7 +263,7 @@ public final class Joiner {
 
     /** Like {@link #receiver}, but only if the given node is the sponsor. */
     public Optional<StateReceiver> receiverFrom(MemberId sponsor) {
-        return receiver().filter(coming -> context.phase() == Phase.JOINING && coming.sponsor.equals(sponsor));
+        return receiver().filter(coming -> coming.sponsor.equals(sponsor));
     }
 
     /** The models are restored from the snapshot: takes over the rest of it. Returns the reason if this node can't. */
@@ -310,7 +299,8 @@ public final class Joiner {
 
     /** This node has caught up. Returns true if it may ask to be admitted: the members would learn of its crash from now on. */
     boolean prepareAdmission() {
-        if (!membership.prepareProtocol() || !crashReports.isPrepared(() -> tick(context.now()))) {
+        if (!membership.prepareProtocol()
+                || !crashReports.isPrepared(() -> receiver().ifPresent(coming -> coming.tick(context.now())))) {
             return false;
         }
         membership.caughtUp();
@@ -439,7 +429,7 @@ public final class Joiner {
     JoinResponse notInGroup(JoinRequest request) {
         List<String> addresses = search.onJoinRequest(request.joiner());
         StateCopy own = recovery.describe();
-        if (recovery.isReading() || crashReports.isReading() || recovery.hasLog()) {
+        if (context.phase() == Phase.READING || crashReports.isReading() || recovery.hasLog()) {
             String why = recovery.hasLog() ? "" : "this node is reading its files: ";
             return new JoinResponse(
                     JoinResponse.Verdict.WAIT, why + context.status().stateDetail(), "", addresses, 0, List.of(), own);
@@ -481,6 +471,9 @@ public final class Joiner {
         LOG.info("group={} member={} join=restarts why=\"{}\"", context.name(), context.self(), why);
         StateReceiver coming = receiver;
         receiver = null;
+        if (context.phase() == Phase.RECEIVING) {
+            context.enter(Phase.SEARCHING);
+        }
         search.restart(context.now());
         context.explain("restarting the join: " + why);
         if (coming != null) {

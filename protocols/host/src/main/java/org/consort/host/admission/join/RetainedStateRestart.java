@@ -15,7 +15,6 @@ import org.consort.host.admission.retained.RetainedState;
 import org.consort.host.durable.recovery.TransportRedirect;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.membership.Membership;
 import org.consort.host.kernel.models.MemberModels;
@@ -129,7 +128,7 @@ final class RetainedStateRestart {
 
     private void restored(GroupSnapshot.Head head) {
 
-        if (context.phase() != Phase.JOINING) {
+        if (!context.isJoining()) {
             return;
         }
         Set<String> others = new TreeSet<>(retained.others());
@@ -180,7 +179,7 @@ final class RetainedStateRestart {
             retained.dropTail(search.seeds().copies().values());
             context.finish(End.RENEWED, "the undelivered entries can't be applied: " + e);
         }
-        return context.phase() == Phase.JOINING;
+        return context.isJoining();
     }
 
     /** A sentence for the operator of a node that waits for others, and has the best copy in reach. */

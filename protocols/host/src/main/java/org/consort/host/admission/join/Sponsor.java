@@ -27,7 +27,6 @@ import org.consort.host.durable.recovery.Replicas;
 import org.consort.host.kernel.context.Conditions;
 import org.consort.host.kernel.context.HostSettings;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.context.MembershipListener;
 import org.consort.host.kernel.membership.PeerLinks;
 import org.consort.host.kernel.state.GroupState;
@@ -136,7 +135,7 @@ public final class Sponsor implements MembershipListener {
     private boolean isElsewhere(JoinRequest request, NetworkPath path) {
         // A node with another group's log would move to that transport, return to the one that its log names, and
         // repeat this forever.
-        return context.phase() == Phase.MEMBER
+        return context.isServing()
                 && admission.otherLog(request).isEmpty()
                 && (!request.copy().isDurable() || request.copy().epoch() < state.epoch())
                 && (path != state.mainPath() || !request.joiner().addresses().containsKey(path.transport));
@@ -147,7 +146,7 @@ public final class Sponsor implements MembershipListener {
     }
 
     private JoinResponse response(JoinRequest request, long nowNanos) {
-        if (context.phase() != Phase.MEMBER) {
+        if (!context.isServing()) {
             return joiner.notInGroup(request);
         }
         MemberId id = request.joiner().id();
@@ -329,9 +328,6 @@ public final class Sponsor implements MembershipListener {
 
     /** A joiner is ready. It is admitted only if it is not far behind here, since the group's progress depends on all members. */
     public void ready(MemberId from, ByteReader in, long nowNanos) {
-        if (context.phase() != Phase.MEMBER) {
-            return;
-        }
         long transfer = in.getLong();
         long epoch = in.getLong();
         in.atEnd();

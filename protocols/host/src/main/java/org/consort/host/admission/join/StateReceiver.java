@@ -64,6 +64,10 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     private static final int DOUBLINGS_LIMIT = 8;
 
     final MemberId sponsor;
+
+    /** Whether the state is for a log that is too old. The node then enters the view through its protocol. */
+    private final boolean isCatchUp;
+
     private final MemberContext context;
     private final GroupState state;
     private final RetainedState retained;
@@ -101,7 +105,9 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             MemberModels models,
             PeerLinks peers,
             Joiner joiner,
-            MemberId sponsor) {
+            MemberId sponsor,
+            boolean isCatchUp) {
+        this.isCatchUp = isCatchUp;
         this.context = context;
         this.state = state;
         this.retained = retained;
@@ -336,14 +342,14 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             byte[] bytes = new byte[body.remaining()];
             body.get(bytes);
             View view = ViewCodec.readView(ByteReader.of(bytes));
-            if (view.contains(context.self()) && joiner.isCatchingUp()) {
+            if (view.contains(context.self()) && isCatchUp) {
                 failed("this node was admitted while it replaced its log");
             } else if (view.contains(context.self())) {
                 joiner.admitted(view, early);
             } else {
                 state.replay(view);
             }
-        } else if (record.kind() == LogTail.CHECKPOINT && joiner.isCatchingUp()) {
+        } else if (record.kind() == LogTail.CHECKPOINT && isCatchUp) {
             joiner.caughtUp(ByteReader.of(body).getRest(ProtocolContext.FRAME_LIMIT_BYTES));
         } else if (record.kind() == LogTail.TERM && body.remaining() == Long.BYTES) {
             state.termBegins(body.getLong());
@@ -372,7 +378,8 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         }
     }
 
-    void tick(long nowNanos) {
+    /** Called at every tick, and when a link comes up. */
+    public void tick(long nowNanos) {
         if (isWakeUpQueued) {
             follow();
         }
@@ -397,7 +404,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             context.explain("catching up with the group: waiting for the application's callbacks on this node");
         } else if (head.isPresent()
                 && from != null
-                && !joiner.isCatchingUp()
+                && !isCatchUp
                 && state.view().member(context.self().name()).isEmpty()) {
             // This node's own state has a view with its earlier incarnation, until the missed entries are applied.
             connectAndReportReady(from, nowNanos);

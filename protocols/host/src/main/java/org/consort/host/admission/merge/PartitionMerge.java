@@ -20,7 +20,6 @@ import org.consort.host.base.wire.StateCopy.Kind;
 import org.consort.host.kernel.context.Conditions;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.context.MembershipListener;
 import org.consort.host.kernel.log.Lineage;
 import org.consort.host.kernel.log.ModelStandIn;
@@ -218,7 +217,7 @@ public final class PartitionMerge implements MembershipListener {
      * Then it may have the newest copy that is left, and answers those in older views like any blocked member. Otherwise each would wait for the other.
      */
     public Reply onYieldRequest(PeerSummary from, Heartbeat theirs, long nowNanos) {
-        if (context.phase() != Phase.MEMBER || context.isLeaving()) {
+        if (context.isLeaving()) {
             return Reply.NONE;
         }
         // A member of this view may yield only if it is stuck in an earlier epoch.
@@ -244,7 +243,7 @@ public final class PartitionMerge implements MembershipListener {
         long line = in.getLong();
         Heartbeat theirs = Heartbeat.read(in);
         in.check(theirs.copy().isMember(), "a grant from a node that is not a member");
-        if (context.phase() != Phase.MEMBER || context.isLeaving()) {
+        if (context.isLeaving()) {
             return;
         }
         if (theirs.receiverIsMember() && isSameSide(theirs)) {
@@ -308,7 +307,7 @@ public final class PartitionMerge implements MembershipListener {
      * @return true if it is time to contact the members of its last view again
      */
     public boolean checkExclusion(long nowNanos) {
-        if (state.excluded().isEmpty() || context.phase() == Phase.OVER) {
+        if (state.excluded().isEmpty() || context.hasEnded()) {
             return false;
         }
         if (context.isLeaving() || state.isDurable()) {

@@ -26,7 +26,6 @@ import org.consort.host.durable.storage.LogStorage;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.GroupContext;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.context.MembershipListener;
 import org.consort.host.kernel.epochs.Epochs;
 import org.consort.host.kernel.peers.FrameSender;
@@ -213,7 +212,7 @@ public final class CrashReports implements MembershipListener {
             return;
         }
         nextAnnouncementNanos = nowNanos + announceNanos;
-        if (context.phase() == Phase.JOINING) {
+        if (context.isJoining()) {
             context.notes().reports().forEach(report -> send(report, peers.all(), nowNanos));
             return;
         }
@@ -272,13 +271,13 @@ public final class CrashReports implements MembershipListener {
 
     private void accept(CrashReport report, long nowNanos) {
         // The node may be about to rejoin: the next view that is written either includes it, or no longer has its name.
-        if (!report.isRetained() && state.missing().crashed(report.member()) && context.phase() == Phase.MEMBER) {
+        if (!report.isRetained() && state.missing().crashed(report.member()) && context.isServing()) {
             write();
         }
         Peer peer = peers.find(report.member());
-        if (context.phase() != Phase.MEMBER || peer == null || !peer.isMember()) {
+        if (!context.isServing() || peer == null || !peer.isMember()) {
             early.put(report.member(), report);
-            if (report.isOfJoiner() && context.phase() == Phase.MEMBER) {
+            if (report.isOfJoiner() && context.isServing()) {
                 // The protocol may count it already, in a view that is not committed yet.
                 epochs.crashed(report.member(), nowNanos);
                 epochs.neverEntered(report.member(), nowNanos);
@@ -574,7 +573,7 @@ public final class CrashReports implements MembershipListener {
             if (changed) {
                 write();
             }
-            if (!prepared && context.phase() == Phase.JOINING) {
+            if (!prepared && context.isJoining()) {
                 prepared = true;
                 whenPrepared.run();
             }

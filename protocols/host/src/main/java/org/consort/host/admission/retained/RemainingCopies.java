@@ -19,7 +19,6 @@ import org.consort.host.base.wire.JoinRequest;
 import org.consort.host.base.wire.StateCopy;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.membership.PeerLinks;
 import org.consort.host.kernel.membership.PeerSummary;
 import org.consort.host.kernel.state.GroupState;
@@ -86,7 +85,7 @@ public final class RemainingCopies {
         if (asking.size() >= LIMIT) {
             asking.keySet().retainAll(mayHaveState());
         }
-        if (context.phase() != Phase.MEMBER || request.copy().isDurable() || asking.size() >= LIMIT) {
+        if (!context.isServing() || request.copy().isDurable() || asking.size() >= LIMIT) {
             asking.remove(id.name());
             return;
         }

@@ -35,7 +35,6 @@ import org.consort.host.base.wire.StateCopy.Kind;
 import org.consort.host.durable.recovery.GroupRecovery;
 import org.consort.host.durable.recovery.Replicas;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.membership.Membership;
 import org.consort.host.kernel.ordering.OrderingWatchdog;
 import org.consort.host.kernel.peers.FrameSender;
@@ -120,7 +119,6 @@ public final class ForcedStackChange {
             FrameSender sender,
             StackChange stackChange,
             GroupRecovery recovery,
-            Replicas replicas,
             Joiner joiner,
             OrderingWatchdog orderingWatchdog,
             RemainingCopies remainingCopies) {
@@ -131,7 +129,7 @@ public final class ForcedStackChange {
         this.sender = sender;
         this.stackChange = stackChange;
         this.recovery = recovery;
-        this.replicas = replicas;
+        this.replicas = recovery.replicas();
         this.joiner = joiner;
         this.orderingWatchdog = orderingWatchdog;
         this.remainingCopies = remainingCopies;
@@ -212,7 +210,7 @@ public final class ForcedStackChange {
 
     /** Only a member, or a node that recovers the group from its log, has any state to continue with. */
     private boolean isPossible() {
-        return context.phase() == Phase.MEMBER || recovery.isSeeking();
+        return context.isServing() || recovery.isSeeking();
     }
 
     /** Whether submissions wait and nothing is ordered, although the protocol has not noticed a problem. */

@@ -23,7 +23,6 @@ import org.consort.host.base.wire.StackEntry;
 import org.consort.host.change.stack.TransportMigration.Readiness;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.context.MembershipListener;
 import org.consort.host.kernel.epochs.Epochs;
 import org.consort.host.kernel.epochs.StackVote;
@@ -117,7 +116,7 @@ public final class StackChange implements MembershipListener {
 
     /** A user of this node wants another stack. */
     public void propose(ProtocolStack wanted, CompletableFuture<Outcome<StackChangeResult>> outcome) {
-        if (context.phase() != Phase.MEMBER) {
+        if (!context.isServing()) {
             settle(
                     outcome,
                     new Outcome.NotExecuted<>(
@@ -255,7 +254,7 @@ public final class StackChange implements MembershipListener {
 
     /** Answers once it is known whether this member can run the proposed stack. */
     private void answerIfReady() {
-        if (answerDueInView == 0 || vote.pending().isEmpty() || context.phase() != Phase.MEMBER) {
+        if (answerDueInView == 0 || vote.pending().isEmpty() || !context.isServing()) {
             return;
         }
         StackEntry.Proposal proposal = vote.pending().get();
@@ -323,7 +322,7 @@ public final class StackChange implements MembershipListener {
             releaseSubmissions();
         }
         StackEntry.Answer answer = unsent;
-        if (answer == null || context.phase() != Phase.MEMBER) {
+        if (answer == null || !context.isServing()) {
             return;
         }
         releaseSubmissions();

@@ -14,7 +14,6 @@ import org.consort.Receipt;
 import org.consort.VoterId;
 import org.consort.host.base.wire.FrameKind;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.peers.FrameSender;
 import org.consort.host.kernel.peers.Peer;
 import org.consort.host.kernel.peers.Peers;
@@ -57,7 +56,7 @@ public final class VoterChanges {
     /** See {@link org.consort.Group#changeVoters}. */
     public void begin(Set<String> remove, Set<String> add, CompletableFuture<Outcome<List<VoterId>>> outcome) {
         List<VoterId> voters = state.voters().ids();
-        if (context.phase() != Phase.MEMBER || state.isDurable() && voters.isEmpty()) {
+        if (!context.isServing() || state.isDurable() && voters.isEmpty()) {
             settle(
                     outcome,
                     new Outcome.NotExecuted<>(
@@ -180,10 +179,7 @@ public final class VoterChanges {
         List<VoterId> expected = read(in);
         List<VoterId> wanted = read(in);
         in.atEnd();
-        if (context.phase() == Phase.MEMBER
-                && state.isDurable()
-                && from.isMember()
-                && context.security().mayChange(from.id.name())) {
+        if (state.isDurable() && from.isMember() && context.security().mayChange(from.id.name())) {
             state.durableProtocol().changeVoters(expected, wanted, nowNanos);
         }
     }

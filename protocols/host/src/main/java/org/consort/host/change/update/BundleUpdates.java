@@ -19,7 +19,6 @@ import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.GroupContext;
 import org.consort.host.kernel.context.GroupStatus;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.membership.Membership;
 import org.consort.host.kernel.models.GroupModels;
 import org.consort.host.kernel.models.ModelSlot;
@@ -454,7 +453,7 @@ public final class BundleUpdates {
     }
 
     private static void reportStatus(Running member) {
-        if (member.context().phase() == Phase.MEMBER) {
+        if (member.context().isServing()) {
             member.context().statusChanged();
         }
     }

@@ -17,7 +17,6 @@ import org.consort.host.base.runtime.Spool;
 import org.consort.host.kernel.context.Conditions;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.log.ModelStandIn;
 import org.consort.host.kernel.log.ModelVersion;
 import org.consort.host.kernel.log.StateMachineLookup;
@@ -143,7 +142,7 @@ public final class ModelBundleUpdates {
 
     /** An added model may fail at all members at once. Unless the state is on disk, they have to continue without the model. */
     public boolean postpone(String model, Throwable failure) {
-        if (context.phase() != Phase.MEMBER || state.isDurable()) {
+        if (!context.isServing() || state.isDurable()) {
             return false;
         }
         logIgnored(context.name(), model, failure);
@@ -154,7 +153,7 @@ public final class ModelBundleUpdates {
     /** The group may add a model after this member has given up waiting for its withdrawal. */
     public void postponeRemoved() {
         for (ModelSlot slot : models.slots()) {
-            if (context.phase() == Phase.MEMBER
+            if (context.isServing()
                     && state.levels().has(slot.name())
                     && state.machines().at(slot.target()) == null) {
                 postpone(slot);
@@ -206,7 +205,7 @@ public final class ModelBundleUpdates {
                 discard(slot);
             }
         }
-        if (context.phase() == Phase.MEMBER) {
+        if (context.isServing()) {
             upgrade.tick();
         }
     }
@@ -253,7 +252,7 @@ public final class ModelBundleUpdates {
     void removing(ModelSlot slot, CompletableFuture<Boolean> gone) {
         Update update = new Update(slot, gone);
         updates.put(slot.number(), update);
-        if (context.phase() != Phase.MEMBER) {
+        if (!context.isServing()) {
             models.followLevels();
             context.finish(End.RENEWED, "model '" + slot.name() + "' is being replaced at " + context.self());
             return;

@@ -11,7 +11,6 @@ import org.consort.host.base.wire.ModuleVersion;
 import org.consort.host.change.stack.StackChange;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.context.MembershipListener;
 import org.consort.host.kernel.epochs.Epochs;
 import org.consort.host.kernel.membership.Membership;
@@ -62,7 +61,7 @@ public final class ProtocolBundleUpdate implements MembershipListener {
      * @param gone completes with true when no machine of it is left. If necessary, the member ends for that
      */
     void removing(ProtocolFactory factory, CompletableFuture<Boolean> gone) {
-        if (context.phase() != Phase.MEMBER) {
+        if (!context.isServing()) {
             context.finish(End.RENEWED, "protocol '" + factory.type() + "' is being replaced here");
             return;
         }
@@ -81,7 +80,7 @@ public final class ProtocolBundleUpdate implements MembershipListener {
 
     /** Called at every tick, and when something may have changed. */
     public void tick(long nowNanos) {
-        if (removals.isEmpty() || context.phase() != Phase.MEMBER) {
+        if (removals.isEmpty() || !context.isServing()) {
             return;
         }
         removals.entrySet().removeIf(each -> {
@@ -160,12 +159,11 @@ public final class ProtocolBundleUpdate implements MembershipListener {
      * @param back completes with true when it works, or is not needed
      */
     void added(ProtocolFactory factory, boolean hadFailed, CompletableFuture<Boolean> back) {
-        if ((hadFailed || state.isDurable() && absent().isPresent()) && context.phase() == Phase.JOINING) {
+        if ((hadFailed || state.isDurable() && absent().isPresent()) && context.isJoining()) {
             context.finish(End.RENEWED, "protocol '" + factory.type() + "' was updated");
         }
         epochs.dropStandIn();
-        if (context.phase() == Phase.OVER
-                || absent().filter(factory.type()::equals).isEmpty()) {
+        if (context.hasEnded() || absent().filter(factory.type()::equals).isEmpty()) {
             back.complete(true);
             return;
         }

@@ -16,7 +16,6 @@ import org.consort.VersionLevel;
 import org.consort.View;
 import org.consort.host.base.wire.Entries;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.context.MembershipListener;
 import org.consort.host.kernel.log.VersionLevels;
 import org.consort.host.kernel.log.VersionLevels.Announcement;
@@ -122,8 +121,7 @@ public final class RollingUpgrade implements MembershipListener {
 
     private Optional<Outcome<List<VersionLevel>>> refusal() {
         String self = context.self().name();
-        if (context.phase() != Phase.MEMBER
-                || state.isDurable() && state.voters().ids().isEmpty()) {
+        if (!context.isServing() || state.isDurable() && state.voters().ids().isEmpty()) {
             return Optional.of(new Outcome.NotExecuted<>(
                     Outcome.Reason.NOT_A_MEMBER,
                     "this node has not joined the group yet: "
@@ -168,7 +166,7 @@ public final class RollingUpgrade implements MembershipListener {
                 "group={} version.levels={}",
                 context.name(),
                 new TreeMap<>(state.levels().all()));
-        if (context.phase() == Phase.MEMBER) {
+        if (context.isServing()) {
             publish();
         }
     }

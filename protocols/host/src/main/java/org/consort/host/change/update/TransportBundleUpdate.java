@@ -11,7 +11,6 @@ import org.consort.host.base.network.UpdatableChannel;
 import org.consort.host.base.wire.FrameKind;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.membership.Membership;
 import org.consort.host.kernel.peers.FailureDetector;
 import org.consort.host.kernel.peers.FrameSender;
@@ -67,7 +66,7 @@ public final class TransportBundleUpdate {
      * @param gone completes with true when nothing of this member uses it any more
      */
     void removing(List<UpdatableChannel> over, CompletableFuture<Boolean> gone) {
-        if (context.phase() != Phase.MEMBER) {
+        if (!context.isServing()) {
             context.finish(End.RENEWED, "its transport is being replaced");
             return;
         }

@@ -27,9 +27,9 @@ import org.consort.host.kernel.context.Conditions;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.ForceAdvice;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.context.MembershipListener;
 import org.consort.host.kernel.context.MembershipListener.Arrival;
+import org.consort.host.kernel.context.Phase;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.membership.Membership;
 import org.consort.host.kernel.membership.PeerLinks;
@@ -77,8 +77,6 @@ public final class GroupRecovery implements MembershipListener {
     private final Conditions.Source readOverdue;
     private final long suspicionNanos;
     private volatile long readDueNanos;
-    private boolean isReading = true;
-    private boolean hasLog;
     private boolean isLogUnread;
 
     /** Why the protocol does not run, and what its log has after the state. */
@@ -86,8 +84,8 @@ public final class GroupRecovery implements MembershipListener {
 
     private UndeliveredTail parkedTail = UndeliveredTail.NONE;
 
-    /** Present while another node's state is on its way: the records that outlive the log. */
-    private Optional<List<byte[]>> kept = Optional.empty();
+    /** While the log is being replaced: the records that outlive it. */
+    private List<byte[]> kept = List.of();
 
     private Optional<MemberId> snapshotSource = Optional.empty();
 
@@ -136,7 +134,7 @@ public final class GroupRecovery implements MembershipListener {
     private void read() {
         readDueNanos = Long.MAX_VALUE;
         new LogReader(context, storage, retained)
-                .read(found -> found.ifPresentOrElse(this::restore, () -> isReading = false));
+                .read(found -> found.ifPresentOrElse(this::restore, () -> context.enter(Phase.SEARCHING)));
     }
 
     // ---- 2. restore
@@ -203,8 +201,7 @@ public final class GroupRecovery implements MembershipListener {
                             + ". Install what wrote the log");
             return;
         }
-        isReading = false;
-        hasLog = true;
+        context.enter(Phase.RECOVERING);
         wantedTransport = state.namedStack().transport();
         redirectNanos = context.now() + (state.isOnGroupTransport() ? 0 : REDIRECT_FACTOR * suspicionNanos);
         if (isLogUnread) {
@@ -272,7 +269,7 @@ public final class GroupRecovery implements MembershipListener {
 
     /** Continues with the next epoch, if the stack was changed before this node has become a member. */
     public void advance() {
-        if (!hasLog() || !state.isEpochEnding()) {
+        if (!state.isEpochEnding()) {
             return;
         }
         ProtocolStack before = state.stack().over("");
@@ -313,7 +310,7 @@ public final class GroupRecovery implements MembershipListener {
         Optional<MemberId> source =
                 snapshotSource.or(() -> findSource(this::isInLaterEpoch)).or(this::trustedSource);
         snapshotSource = Optional.empty();
-        if (context.phase() == Phase.MEMBER) {
+        if (context.isServing()) {
             // Its next incarnation reopens the log.
             if (source.isPresent()
                     || !context.isLeaving() && replicas.accepted().anyMatch(this::hasLeftBehind)) {
@@ -321,7 +318,7 @@ public final class GroupRecovery implements MembershipListener {
             }
             return Optional.empty();
         }
-        if (kept.isPresent() || isSeeking() && renews()) {
+        if (context.phase() == Phase.REPLACING || isSeeking() && renews()) {
             return Optional.empty();
         }
         readOverdue.set(
@@ -361,7 +358,7 @@ public final class GroupRecovery implements MembershipListener {
             context.status().forgetFailure(state.namedStack().protocol());
             context.finish(End.RENEWED, "the group is running, so this node tries its protocol again");
         }
-        return context.phase() == Phase.OVER;
+        return context.hasEnded();
     }
 
     private void askForAdmission(long nowNanos) {
@@ -457,7 +454,7 @@ public final class GroupRecovery implements MembershipListener {
 
     /** See {@link org.consort.spi.protocol.DurableContext#needsSnapshot}. */
     public void needsSnapshot(MemberId from) {
-        snapshotSource = context.phase() == Phase.MEMBER
+        snapshotSource = context.isServing()
                 ? Optional.of(from)
                 : findSource(other -> other.sender().id().equals(from));
     }
@@ -487,7 +484,8 @@ public final class GroupRecovery implements MembershipListener {
 
     /** Stops voting and acknowledging, because the models get another node's state. If that fails, the next incarnation reads the log again. */
     public void beginTransfer() {
-        kept = Optional.of(state.hasProtocol() ? state.durableProtocol().recordsToKeep() : List.of());
+        kept = state.hasProtocol() ? state.durableProtocol().recordsToKeep() : List.of();
+        context.enter(Phase.REPLACING);
         copyTail();
         replicas.freeze(true);
         stopProtocol();
@@ -504,7 +502,7 @@ public final class GroupRecovery implements MembershipListener {
     public void caughtUp(byte[] snapshotRecord) {
         List<byte[]> records = new ArrayList<>(List.of(snapshotRecord));
         if (replicas.own().epoch() == state.epoch()) {
-            records.addAll(kept.orElseThrow());
+            records.addAll(kept);
         }
         // The snapshot does not show whether it includes the entries that were not delivered here.
         long index = replicas.own().index() + 1;
@@ -520,7 +518,8 @@ public final class GroupRecovery implements MembershipListener {
                 context.self(),
                 state.epoch(),
                 state.lastIndex());
-        kept = Optional.empty();
+        kept = List.of();
+        context.enter(Phase.RECOVERING);
         parked = "";
         parkedTail = UndeliveredTail.NONE;
         isLogUnread = false;
@@ -545,6 +544,11 @@ public final class GroupRecovery implements MembershipListener {
     }
 
     // ---- if an operator forces the group
+
+    /** The nodes with logs that this one is in contact with. */
+    public Replicas replicas() {
+        return replicas;
+    }
 
     /** What the log of this node has after its state. */
     public UndeliveredTail salvage() {
@@ -587,19 +591,14 @@ public final class GroupRecovery implements MembershipListener {
         return hasLog() && isLogUnread;
     }
 
-    /** True until this node knows what it has on disk. Meanwhile it does not look for the group. */
-    public boolean isReading() {
-        return isReading;
-    }
-
     /** True if this node is in no group but has the log of one, so that it must not found another. */
     public boolean hasLog() {
-        return context.phase() == Phase.JOINING && hasLog;
+        return context.phase() == Phase.RECOVERING || context.phase() == Phase.REPLACING;
     }
 
     /** Like {@link #hasLog}, and the models have the state of that log. */
     public boolean isSeeking() {
-        return hasLog() && kept.isEmpty() && !state.isEpochEnding();
+        return context.phase() == Phase.RECOVERING && !state.isEpochEnding();
     }
 
     /** What this node has while it is not a member. */

@@ -3,7 +3,6 @@ package org.consort.host.durable.recovery;
 import java.util.function.BooleanSupplier;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.state.GroupState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +57,7 @@ public final class TransportRedirect {
 
     private void opened(String transport, String why) {
         opening = false;
-        if (context.phase() == Phase.JOINING && !hasSponsor.getAsBoolean()) {
+        if (context.isJoining() && !hasSponsor.getAsBoolean()) {
             context.status().setTransport(transport);
             context.notes().redirected();
             context.finish(

@@ -11,7 +11,6 @@ import org.consort.host.base.metrics.TimedDisk;
 import org.consort.host.base.runtime.Disk;
 import org.consort.host.kernel.context.Conditions;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.epochs.LogStore;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.modules.ProtocolStandIn;
@@ -191,7 +190,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
 
     public void tick(long nowNanos) {
         reportDisk();
-        if (context.notes().hasBackup() && context.phase() == Phase.MEMBER && hasBegun()) {
+        if (context.notes().hasBackup() && context.isServing() && hasBegun()) {
             context.notes().hasBackup(false);
             drop(() -> {
                 disk.delete(LogFiles.BACKUP);

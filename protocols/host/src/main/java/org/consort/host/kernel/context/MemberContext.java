@@ -30,16 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class MemberContext {
     private static final Logger LOG = LoggerFactory.getLogger(MemberContext.class);
-    /** The phase that a member is in. */
-    public enum Phase {
-        /** Looking for the group, or receiving its state. */
-        JOINING,
-        /** In the view. */
-        MEMBER,
-        /** The member has ended. */
-        OVER
-    }
-
     /** Requests that any part may make, and that concern the member as a whole. */
     public interface Lifecycle {
         /** See {@link MemberContext#finish}. */
@@ -64,7 +54,7 @@ public final class MemberContext {
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private final AtomicBoolean distrusted = new AtomicBoolean();
     private boolean isActive;
-    private volatile Phase phase = Phase.JOINING;
+    private volatile Phase phase = Phase.READING;
     private boolean leaveRequested;
     private boolean ejected;
     private String ejection = "";
@@ -124,12 +114,12 @@ public final class MemberContext {
 
     /** Runs a task on the group's thread, unless this member has ended by then. Any thread. */
     public void execute(Runnable task) {
-        if (phase == Phase.OVER) {
+        if (phase == Phase.ENDED) {
             return;
         }
         try {
             executor.execute(() -> {
-                if (phase != Phase.OVER) {
+                if (phase != Phase.ENDED) {
                     task.run();
                 }
             });
@@ -179,9 +169,30 @@ public final class MemberContext {
         return phase;
     }
 
-    /** The member enters the next phase. */
+    /** Whether the member has yet to enter its first view. Any thread. */
+    public boolean isJoining() {
+        Phase now = phase;
+        return now != Phase.SERVING && now != Phase.ENDED;
+    }
+
+    /** Whether the member is in the view. Any thread. */
+    public boolean isServing() {
+        return phase == Phase.SERVING;
+    }
+
+    /** Any thread. */
+    public boolean hasEnded() {
+        return phase == Phase.ENDED;
+    }
+
+    /** The member enters the next phase, unless it has ended meanwhile. */
     public void enter(Phase next) {
-        phase = next;
+        if (!hasEnded()) {
+            if (!phase.leadsTo(next)) {
+                throw new IllegalStateException("a member can't go from " + phase + " to " + next);
+            }
+            phase = next;
+        }
     }
 
     /** Completes when this member has ended and its state machines have stopped. */
@@ -236,7 +247,7 @@ public final class MemberContext {
 
     /** Whether this member is in the view and is not about to leave. */
     public boolean isStaying() {
-        return phase == Phase.MEMBER && !isLeaving();
+        return phase == Phase.SERVING && !isLeaving();
     }
 
     // ---- what users see
@@ -252,7 +263,7 @@ public final class MemberContext {
     }
 
     private void conditionsChanged(List<Group.Condition> raised) {
-        if (phase != Phase.OVER) {
+        if (phase != Phase.ENDED) {
             status().raised(raised);
             statusChanged();
         }

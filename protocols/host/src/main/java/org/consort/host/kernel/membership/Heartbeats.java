@@ -7,7 +7,6 @@ import org.consort.host.base.wire.FrameKind;
 import org.consort.host.base.wire.Heartbeat;
 import org.consort.host.base.wire.StateCopy;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.context.MembershipListener;
 import org.consort.host.kernel.epochs.LogStore;
 import org.consort.host.kernel.log.Lineage;
@@ -102,7 +101,7 @@ public final class Heartbeats implements MembershipListener {
 
     /** Records the view in a member's heartbeat, and replies as the policy decides. The policy sees the previous view of the sender. */
     public void onHeartbeat(Peer from, Heartbeat theirs, Policy policy, long nowNanos) {
-        if (context.phase() == Phase.MEMBER && theirs.copy().isMember()) {
+        if (theirs.copy().isMember()) {
             reply(from, theirs, policy.decide(PeerSummary.of(from), theirs, nowNanos), nowNanos);
         }
     }
@@ -148,7 +147,7 @@ public final class Heartbeats implements MembershipListener {
     }
 
     private Heartbeat to(Peer peer) {
-        if (context.phase() != Phase.MEMBER) {
+        if (!context.isServing()) {
             return Heartbeat.OF_JOINER;
         }
         View view = state.view();

@@ -11,10 +11,10 @@ import org.consort.View;
 import org.consort.host.base.network.EarlyFrames;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.context.MembershipListener;
 import org.consort.host.kernel.context.MembershipListener.Arrival;
 import org.consort.host.kernel.context.MembershipListener.Cause;
+import org.consort.host.kernel.context.Phase;
 import org.consort.host.kernel.epochs.Epochs;
 import org.consort.host.kernel.epochs.RecordLog;
 import org.consort.host.kernel.epochs.StackValidator;
@@ -191,7 +191,7 @@ public final class Membership {
     }
 
     private void start(View view, long epoch, Arrival how) {
-        context.enter(Phase.MEMBER);
+        context.enter(Phase.SERVING);
         peers.enter(view, context.now());
         peers.all().forEach(Peer::resetReported);
         if (!state.hasProtocol()) {
@@ -278,7 +278,7 @@ public final class Membership {
     public void force(ProtocolStack stack, View view) {
         state.forceStack(stack);
         applier.install(view);
-        if (context.phase() == Phase.JOINING) {
+        if (context.isJoining()) {
             start(view, state.epoch() + 1, Arrival.RECOVERED);
             return;
         }
@@ -296,7 +296,7 @@ public final class Membership {
     public void replaceProtocol(long nowNanos) {
         ProtocolStack named = state.namedStack();
         ResolvedStack next = state.stackOf(named).orElseThrow();
-        if (context.phase() == Phase.JOINING) {
+        if (context.isJoining()) {
             state.setStack(next, named.transport());
             return;
         }
@@ -322,7 +322,7 @@ public final class Membership {
      * good as proof of a crash. The last living member of a view stays, since the group's state would be lost with it.
      */
     public void endUnlessAlone(String why) {
-        if (context.phase() == Phase.MEMBER && peers.members().stream().allMatch(Peer::hasCrashed)) {
+        if (context.isServing() && peers.members().stream().allMatch(Peer::hasCrashed)) {
             context.status()
                     .state(Group.State.BLOCKED, why + "; it stays, since no other member has the group's state");
             return;

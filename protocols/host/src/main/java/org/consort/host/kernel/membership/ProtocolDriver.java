@@ -9,7 +9,6 @@ import org.consort.host.base.network.EarlyFrames;
 import org.consort.host.base.network.FrameOrigin;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.context.MembershipListener;
 import org.consort.host.kernel.epochs.Epochs;
 import org.consort.host.kernel.modules.ProtocolStandIn;
@@ -56,7 +55,7 @@ public final class ProtocolDriver implements MembershipListener {
 
     /** A frame of a protocol. */
     public void frame(FrameOrigin frame, Slab slab, int offset, int length) {
-        if (context.phase() == Phase.OVER) {
+        if (context.hasEnded()) {
             return;
         }
         Peer peer = peers.find(frame.from());
@@ -67,7 +66,7 @@ public final class ProtocolDriver implements MembershipListener {
         boolean waits = machine instanceof ProtocolStandIn.Machine;
         if (machine != null && !waits) {
             machine.frame(frame.from(), slab, offset, length, context.now());
-        } else if (context.phase() == Phase.MEMBER
+        } else if (context.isServing()
                 && (waits || !epochs.hasBegun(frame.epoch()))
                 && !early.add(frame, slab, offset, length)) {
             context.counters().add(Count.FRAMES_EARLY_LOST);
@@ -90,7 +89,7 @@ public final class ProtocolDriver implements MembershipListener {
     public void replayEarly(long now) {
         early.replay(this::earlyFrame);
         for (Peer peer : List.copyOf(peers.members())) {
-            if (context.phase() == Phase.MEMBER) {
+            if (context.isServing()) {
                 reportFailures(peer, epochs.protocol().orElseThrow(), now);
             }
         }
@@ -121,7 +120,7 @@ public final class ProtocolDriver implements MembershipListener {
 
     /** Reports changes of the other members' status to the machines. */
     public void reportPeers(long now) {
-        while (context.phase() == Phase.MEMBER && peers.takeDirty()) {
+        while (context.isServing() && peers.takeDirty()) {
             for (Peer peer : List.copyOf(peers.all())) {
                 if (peer.isMember()) {
                     reportPeer(peer, now);

@@ -13,7 +13,6 @@ import org.consort.Outcome;
 import org.consort.host.base.runtime.TimerQueue;
 import org.consort.host.base.wire.ModuleVersion;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.log.LogApplier;
 import org.consort.host.kernel.log.StateMachineLookup;
@@ -111,7 +110,7 @@ public final class MemberModels {
             // A model whose start is postponed stays disabled until it is installed.
             boolean isEnabled = applier.levels().has(slot.name())
                     && (slot.isEnabled() || slot.model().isPresent());
-            if (isEnabled || context.phase() == Phase.MEMBER) {
+            if (isEnabled || context.isServing()) {
                 slot.setEnabled(isEnabled);
             }
         }
@@ -140,14 +139,13 @@ public final class MemberModels {
 
     /** Why the group's version level does not allow this submission; empty if it does. Any thread. */
     Optional<Outcome.NotExecuted<?>> levelRefusal(int slot, ByteBuffer payload) {
-        Phase phase = context.phase();
-        if (phase == Phase.JOINING) {
+        if (context.isJoining()) {
             // The level is not known yet, and the queue may open at any moment.
             return Optional.of(
                     new Outcome.NotExecuted<>(Outcome.Reason.NOT_A_MEMBER, "this node is not in the group yet"));
         }
         ModelSlot model = models.slot(slot);
-        if (phase == Phase.OVER || model.version().allows(applier.levels().level(model.name()), payload)) {
+        if (context.hasEnded() || model.version().allows(applier.levels().level(model.name()), payload)) {
             return Optional.empty();
         }
         String why = applier.levels().has(model.name())

@@ -12,7 +12,6 @@ import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.host.base.wire.Entries;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.ordering.LinearizableReads;
 import org.consort.host.kernel.ordering.VoteAnswers;
 import org.consort.host.kernel.submission.SubmissionQueue;
@@ -102,8 +101,8 @@ public final class ModelContext implements StateMachineContext {
         ByteBuffer copy = ByteBuffer.allocate(payload.remaining())
                 .put(payload.duplicate())
                 .flip();
-        boolean awaitsLevel = context.phase() == Phase.MEMBER
-                && models.levelRefusal(slot, copy).isPresent();
+        boolean awaitsLevel =
+                context.isServing() && models.levelRefusal(slot, copy).isPresent();
         var unused = submit(copy, Delivery.ATOMIC).thenAccept(outcome -> {
             if (outcome instanceof Outcome.NotExecuted<?> refused
                     && (awaitsLevel || refused.reason().isRetryable())) {
@@ -200,6 +199,6 @@ public final class ModelContext implements StateMachineContext {
             context.distrusted().set(true);
         }
         context.execute(() -> context.eject(member, why));
-        return context.phase() != Phase.OVER;
+        return !context.hasEnded();
     }
 }

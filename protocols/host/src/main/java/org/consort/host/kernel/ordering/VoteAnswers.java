@@ -13,7 +13,6 @@ import org.consort.View;
 import org.consort.host.base.metrics.GroupCounters.Count;
 import org.consort.host.base.wire.Entries;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.context.MembershipListener;
 import org.consort.host.kernel.epochs.Epochs;
 import org.consort.host.kernel.state.GroupState;
@@ -50,7 +49,7 @@ public final class VoteAnswers implements MembershipListener {
 
     /** This member's answer. A joiner that replays the entry that opened a vote has none: it is not in the view that was asked. */
     public void answer(long voteId, byte[] answer) {
-        if (context.phase() != Phase.MEMBER) {
+        if (!context.isServing()) {
             return;
         }
         boolean abstains = answer.length == 0;
@@ -66,7 +65,7 @@ public final class VoteAnswers implements MembershipListener {
 
     /** Passes the new answers to the protocol. That waits until the models have returned, so that its failure leaves no entry half applied. */
     public void flush() {
-        while (!unsent.isEmpty() && context.phase() == Phase.MEMBER) {
+        while (!unsent.isEmpty() && context.isServing()) {
             Map.Entry<Long, byte[]> answer = unsent.remove();
             Protocol protocol = epochs.machine();
             boolean collects = protocol != null && protocol.vote(answer.getKey(), ByteBuffer.wrap(answer.getValue()));
@@ -101,7 +100,7 @@ public final class VoteAnswers implements MembershipListener {
             context.counters().add(Count.ENTRIES_UNKNOWN_TARGET);
             return;
         }
-        if (context.phase() == Phase.MEMBER && tally.answers().containsKey(state.ordinal())) {
+        if (context.isServing() && tally.answers().containsKey(state.ordinal())) {
             open.remove(tally.voteId());
         }
         state.machines().tallied(tally, index, state.levels());

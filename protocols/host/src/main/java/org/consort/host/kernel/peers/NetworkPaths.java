@@ -15,7 +15,6 @@ import org.consort.host.base.network.TransportAddress;
 import org.consort.host.base.security.SecurityLevel;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.Transport;
@@ -215,10 +214,10 @@ public final class NetworkPaths {
     /** Called on the member's thread, and not from within anything that the member does. */
     private void onThreadReleased() {
         context.guarded("the move to another thread", () -> {
-            if (context.phase() != Phase.OVER && context.executor().isOn(main.channel.thread())) {
+            if (!context.hasEnded() && context.executor().isOn(main.channel.thread())) {
                 // The group is back on this path by now.
                 context.executor().drainThenRun(this::arrived);
-            } else if (context.phase() != Phase.OVER) {
+            } else if (!context.hasEnded()) {
                 move();
             }
         });

@@ -19,7 +19,6 @@ import org.consort.host.base.wire.LogPosition;
 import org.consort.host.base.wire.StateCopy;
 import org.consort.host.base.wire.StateCopy.Kind;
 import org.consort.host.kernel.context.MemberContext;
-import org.consort.host.kernel.context.MemberContext.Phase;
 import org.consort.host.kernel.epochs.Epochs;
 import org.consort.host.kernel.epochs.LogStore;
 import org.consort.host.kernel.epochs.StackValidator;
@@ -170,14 +169,13 @@ public final class GroupState implements GroupSnapshot.Source {
     /** Describes the state of this member, or of a node that has restarted from its log. */
     public StateCopy describe() {
         Kind kind = stalled.isEmpty() && excluded.isEmpty() ? Kind.ACTIVE : Kind.BLOCKED;
-        return new StateCopy(
-                context.phase() == Phase.JOINING ? Kind.LOG : kind, isDurable(), view().line(), epoch(), lastIndex());
+        return new StateCopy(context.isJoining() ? Kind.LOG : kind, isDurable(), view().line(), epoch(), lastIndex());
     }
 
     /** Copies what the protocol of a group in memory holds beyond the present state, and appends the last applied index to its progress. */
     public UndeliveredTail undeliveredTail() {
         // After an exclusion or the end of its epoch, a protocol passes entries that the state does not get.
-        if (context.phase() != Phase.MEMBER || isDurable() || isEpochEnding() || excluded.isPresent()) {
+        if (!context.isServing() || isDurable() || isEpochEnding() || excluded.isPresent()) {
             return UndeliveredTail.NONE;
         }
         try {
@@ -371,7 +369,7 @@ public final class GroupState implements GroupSnapshot.Source {
 
     /** The epoch of the log here. */
     public long epoch() {
-        return context.phase() == Phase.MEMBER ? epochs.number() : adoptedEpoch;
+        return context.isServing() ? epochs.number() : adoptedEpoch;
     }
 
     /** See {@link Epochs#isEnding}. */

@@ -1,0 +1,227 @@
+package org.consort.host.member;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import org.consort.host.admission.policy.MemberEnd;
+import org.consort.host.admission.retained.RetainedState;
+import org.consort.host.base.metrics.GroupCounters.Count;
+import org.consort.host.kernel.context.End;
+import org.consort.host.kernel.context.GroupStatus.ProtocolFailure;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.context.Phase;
+import org.consort.host.kernel.modules.InstalledProtocol;
+import org.consort.host.kernel.state.GroupState;
+import org.consort.spi.protocol.ProtocolFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Ends a member, whatever the reason. Group's thread, or the watchdog in its place. */
+final class Ending {
+    private static final Logger LOG = LoggerFactory.getLogger(Ending.class);
+
+    private final Parts parts;
+    private final MemberContext context;
+    private final MemberOwner owner;
+    private final GroupState state;
+    private final RetainedState retained;
+    private final Queue<Runnable> closingSteps = new ArrayDeque<>();
+    private Optional<ProtocolFailure> protocolFailure = Optional.empty();
+
+    Ending(Parts parts, MemberOwner owner) {
+        this.parts = parts;
+        this.context = parts.context;
+        this.owner = owner;
+        this.state = parts.state;
+        this.retained = parts.retained;
+    }
+
+    /** Ends this member: answers open requests, closes everything, and leaves it to the group to start the next incarnation. */
+    void finish(End asked, String because) {
+        if (context.hasEnded()) {
+            return;
+        }
+        End end = switch (asked) {
+            case EXCLUDED -> excluded();
+            case FAILED -> failed();
+            default -> asked;
+        };
+        protocolFailure.ifPresent(context.status()::protocolFailed);
+        String why = end == End.EJECTED ? context.ejection() : because;
+        long now = context.now();
+        boolean restoring = parts.joiner.isRestoring();
+        List<String> addresses = new ArrayList<>(parts.peers.addresses());
+        addresses.addAll(end == End.MOVED ? parts.search.addresses() : List.of());
+        settleState(end);
+        // On another thread, it can't be sure: the group's thread may enter a view at this moment.
+        if (context.isJoining()
+                && !parts.recovery.hasLog()
+                && context.executor().isCurrent()) {
+            parts.crashReports.announceGivingUp();
+        }
+        boolean hasLeft = context.isServing() && announceEnd(end, why);
+        context.enter(Phase.ENDED);
+        LOG.info("group={} member={} ends={} why=\"{}\"", context.name(), context.self(), end, why);
+        context.executors().callbacks().execute(parts.submissions.close(why));
+        Runnable last = () -> stopModels(end, why, addresses, now);
+        Collections.addAll(
+                closingSteps,
+                parts.joiner::close,
+                parts.sponsor::close,
+                parts.retention::close,
+                () -> parts.stackChange.giveUp(why),
+                () -> parts.reads.close(why),
+                () -> parts.direct.close(why),
+                parts.forcedChange::close,
+                parts.driver::close,
+                parts.epochs::close,
+                parts.storage::close,
+                parts.protocolUpdate::close,
+                parts.transportUpdate::close,
+                () -> parts.crashReports.close(hasLeft, owner.request() == MemberEnd.Request.SUSPEND),
+                parts.paths::close,
+                // The machines of the next incarnation are created when nothing works on these any more.
+                restoring ? () -> context.executors().transfer().execute(last) : last);
+        runClosingSteps();
+    }
+
+    /** Neither an exception nor a hang in one step keeps the others from running. */
+    private void runClosingSteps() {
+        while (!closingSteps.isEmpty()) {
+            try {
+                closingSteps.remove().run();
+            } catch (Exception | Error e) {
+                LOG.error(
+                        "CONSORT-H107 group={} member={} failed to shut down cleanly",
+                        context.name(),
+                        context.self(),
+                        e);
+            }
+        }
+    }
+
+    /** Does with the state what {@link MemberEnd#fate} says. */
+    private void settleState(End end) {
+        if (parts.applier.isApplying() && state.machines().missingModel().isPresent() && retained.isResumed()) {
+            // The machines have taken it over, and have stopped in the middle of a block.
+            retained.discard();
+        }
+        boolean isMember = context.isServing();
+        MemberEnd facts = new MemberEnd(
+                end == End.LEFT && parts.applier.isApplying() ? End.FAILED : end,
+                owner.request(),
+                context.isEjected() && context.distrusted().get(),
+                state.excluded().isPresent()
+                        && !state.isAlone()
+                        && state.missing().names().isEmpty());
+        switch (facts.fate()) {
+            case KEEP -> keep(isMember);
+            case KEEP_FOR_FULL_TRANSFER -> {
+                context.distrusted().set(true);
+                keep(isMember);
+                retained.requireFullTransfer();
+            }
+            case RESCUE -> rescue(end, isMember);
+            case DROP -> {}
+        }
+    }
+
+    private void keep(boolean isMember) {
+        retained.retainAgain(state);
+        if (isMember) {
+            retained.retainAsFallback(state, protocolFailure.isPresent());
+        }
+    }
+
+    private void rescue(End end, boolean isMember) {
+        if (retained.index() > 0 && !retained.isResumed()) {
+            retained.save();
+        } else if ((isMember || retained.index() > 0)
+                && !state.isDurable()
+                && state.lineage().entries() > 0) {
+            closingSteps.add(() -> owner.rescue().saveFailed(state));
+        }
+        if (end == End.DIVERGED) {
+            // The other side may fail before this node has its state.
+            context.counters().add(Count.DIVERGENCES);
+            retained.requireFullTransfer();
+        } else {
+            retained.release();
+        }
+    }
+
+    /** The last step: the group may start the next incarnation from then on. */
+    private void stopModels(End end, String why, List<String> addresses, long now) {
+        try {
+            owner.models().setMissingModel(end == End.FAILED ? state.machines().missingModel() : Optional.empty());
+            state.machines().stop();
+            parts.modelUpdates.close();
+        } catch (Exception | Error e) {
+            LOG.error("CONSORT-H105 group={} member={} a model failed to stop", context.name(), context.self(), e);
+        } finally {
+            owner.ended(end, why, addresses, now);
+            context.over().complete(null);
+        }
+    }
+
+    /**
+     * Announces to the others that this member ends, unless they know already, and remembers who they are. Returns true
+     * if this member has left the group, and nobody waits for it.
+     */
+    private boolean announceEnd(End end, String why) {
+        if (end == End.FAILED || end == End.PROTOCOL_FAILED) {
+            parts.statistics.announceFailure(why);
+        }
+        boolean agreed = state.excluded().isPresent() || state.isAlone();
+        // An exclusion after the end of this member's epoch has not changed the view.
+        parts.crashReports.announceEnd(
+                agreed && parts.peers.members().stream().noneMatch(peer -> peer.epoch() > state.epoch()));
+        if (end == End.LEFT && agreed) {
+            return true;
+        }
+        if (context.notes().others().isEmpty()) {
+            context.notes().wasWith(state.otherNames());
+        }
+        return false;
+    }
+
+    void protocolFailed(ProtocolFactory factory, String why) {
+        if (!context.hasEnded() && protocolFailure.isEmpty() && !parts.applier.isApplying()) {
+            String message = InstalledProtocol.describe(factory) + " has failed";
+            protocolFailure =
+                    Optional.of(new ProtocolFailure(factory.type(), message, parts.recovery.hasProtocolFailed()));
+            context.counters().add(Count.PROTOCOL_FAILURES);
+            LOG.error("CONSORT-H119 group={} member={} {}: {}", context.name(), context.self(), message, why);
+            // In case that somebody catches the exception.
+            context.execute(() -> finish(End.FAILED, why));
+        }
+    }
+
+    /** A protocol's bug may affect all members at once, so the state has to outlive the member. */
+    private End failed() {
+        if (parts.joiner.receiver().isPresent()
+                && parts.applier.isApplying()
+                && state.machines().missingModel().isPresent()) {
+            // The group has added a model during the transfer, and refuses this node until it has that too.
+            return End.RENEWED;
+        }
+        return protocolFailure.isPresent() && !parts.applier.isApplying() ? End.PROTOCOL_FAILED : End.FAILED;
+    }
+
+    private End excluded() {
+        if (context.isLeaveRequested()) {
+            return End.LEFT;
+        }
+        return context.isEjected() ? End.EJECTED : End.EXCLUDED;
+    }
+
+    /** Ends this member in place of its thread, or completes the end in which that thread hangs. Watchdog. */
+    void threadLost(String why) {
+        context.guard().close();
+        finish(protocolFailure.isPresent() || parts.applier.isApplying() ? End.FAILED : End.RENEWED, why);
+        runClosingSteps();
+    }
+}

@@ -1,0 +1,101 @@
+package org.consort.host.member;
+
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.host.base.network.NetworkPath;
+import org.consort.host.base.network.TransportAddress;
+import org.consort.host.base.wire.FrameKind;
+import org.consort.host.base.wire.Heartbeat;
+import org.consort.host.kernel.context.Phase;
+import org.consort.host.kernel.models.GroupModels;
+import org.consort.host.kernel.peers.Peer;
+import org.consort.spi.transport.ChannelHandler;
+
+/** The role of a member in the view. */
+final class Serving implements Role {
+    private final Parts parts;
+    private final GroupModels models;
+
+    Serving(Parts parts, FrameDispatcher frames, GroupModels models) {
+        this.parts = parts;
+        this.models = models;
+        FrameDispatcher.Routes routes = frames.in(Phase.SERVING);
+        routes.fromPeer(FrameKind.HEARTBEAT, (from, in, now) -> heartbeat(from, Heartbeat.read(in), now));
+        routes.fromPeer(FrameKind.READY, (from, in, now) -> parts.sponsor.ready(from.id, in, now));
+        routes.fromPeer(FrameKind.VOTERS, parts.voterChanges::onRequest);
+        routes.fromPeer(
+                FrameKind.YIELD_ASK,
+                (from, in, now) ->
+                        parts.heartbeats.onYieldRequest(from, Heartbeat.read(in), parts.merge::onYieldRequest, now));
+        routes.fromPeer(FrameKind.YIELD_GRANT, (from, in, now) -> parts.merge.onYieldGrant(from.id, in, now));
+    }
+
+    private void heartbeat(Peer from, Heartbeat heartbeat, long nowNanos) {
+        parts.cleanup.onHeartbeat(from, heartbeat);
+        parts.retention.onHeartbeat(from.id, heartbeat);
+        parts.sponsor.onHeartbeat(from.id, heartbeat, nowNanos);
+        parts.heartbeats.onHeartbeat(from, heartbeat, parts.merge::onHeartbeat, nowNanos);
+    }
+
+    /** A step may end the member, so that is checked again before the steps that rely on it. */
+    @Override
+    public void tick(long now) {
+        parts.crashReports.renew(now);
+        parts.detector.tick(now);
+        parts.sponsor.tick(now);
+        parts.backpressure.limitWrites(parts.sponsor.writeLimit(now), parts.storage.isLogTooLong(), now);
+        trimRecentLog(now);
+        parts.merge.tick(now);
+        parts.probe.tick(now, !parts.state.stalled().isEmpty());
+        parts.votes.tick();
+        parts.voterChanges.tick(now);
+        parts.upgrade.tick();
+        parts.modelUpdates.tick();
+        parts.cleanup.tick();
+        parts.protocolUpdate.tick(now);
+        parts.transportUpdate.tick();
+        parts.remainingCopies.tick(now);
+        parts.pauses.tick(now);
+        parts.orderingWatchdog.tick(now);
+        parts.leave.tick(now);
+        if (!parts.context.hasEnded()) {
+            parts.ejection.tick(now);
+        }
+        if (!parts.context.hasEnded()) {
+            parts.reporter.checkStore(models.hasOwnLimit());
+            parts.backpressure.tick(now);
+        }
+    }
+
+    private void trimRecentLog(long now) {
+        parts.retention.tick(now);
+        if (parts.retention.takeReportDue()) {
+            // The others keep as much, and can drop it when they hear how far this member is.
+            parts.heartbeats.sendNow();
+        }
+    }
+
+    @Override
+    public void linkUp(Peer to, long nowNanos) {
+        if (!to.isMember()) {
+            parts.heartbeats.sendWithAddress(to, nowNanos);
+        }
+    }
+
+    @Override
+    public void greeted(NetworkPath path, String address, MemberId id, long nowNanos) {
+        parts.probe.greeted(path, address, id, nowNanos);
+    }
+
+    @Override
+    public void refused(TransportAddress address, ChannelHandler.ConnectFailure refusal, String why, long nowNanos) {
+        if (refusal == ChannelHandler.ConnectFailure.DENIED) {
+            parts.merge.denied(address.address(), why, nowNanos);
+        }
+    }
+
+    @Override
+    public void installed(View view) {
+        parts.membership.install(view);
+    }
+}
