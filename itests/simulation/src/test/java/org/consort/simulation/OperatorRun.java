@@ -251,6 +251,8 @@ final class OperatorRun {
             await("the vote is removed", this::adjustVoters);
         }
         atOnce(List.of(machine), this::stop);
+        // Until the others have the next view on disk, a crash makes them wait for a node that never returns.
+        pass(100);
     }
 
     private void switchStack() {
