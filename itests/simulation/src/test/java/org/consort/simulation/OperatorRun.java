@@ -73,6 +73,17 @@ final class OperatorRun {
         ALL_AT_ONCE
     }
 
+    /** The faults. Each ends within seconds. */
+    private enum Mishap {
+        KILL,
+        POWER_CUT,
+        /** A power cut at all machines of a durable group. */
+        BLACKOUT,
+        PAUSE,
+        PARTITION,
+        SLOW_DISK
+    }
+
     private final SeededRandom random;
     private final SimSite site;
     private final VirtualClock clock;
@@ -383,20 +394,25 @@ final class OperatorRun {
 
     private void injectFault(long millis) {
         SimMachine machine = any();
-        int kind = random.below(isDurable() ? 5 : 4);
-        tell("fault for " + millis + " ms at " + machine.name() + ": "
-                + List.of("kill", "power cut", "pause", "partition", "power cut everywhere")
-                        .get(kind));
+        Mishap mishap = random.pick(List.of(Mishap.values()));
+        tell(mishap + " at " + machine.name() + " for " + millis + " ms");
         List<Runnable> repairs = new ArrayList<>();
-        for (SimMachine each : kind == 4 ? roster : List.of(machine)) {
-            if (kind == 2) {
-                each.pause(millis);
-                pausedUntilNanos.merge(each, clock.nowNanos() + millis * VirtualClock.MILLI, Math::max);
-            } else if (kind == 3) {
-                all.stream().filter(other -> other != each).forEach(other -> repairs.add(site.cut(each, other)));
-            } else {
-                kill(each, kind != 0);
-                repairs.add(() -> start(each));
+        switch (mishap) {
+            case KILL, POWER_CUT, BLACKOUT -> {
+                for (SimMachine each : mishap == Mishap.BLACKOUT && isDurable() ? roster : List.of(machine)) {
+                    kill(each, mishap != Mishap.KILL);
+                    repairs.add(() -> start(each));
+                }
+            }
+            case PAUSE -> {
+                machine.pause(millis);
+                pausedUntilNanos.merge(machine, clock.nowNanos() + millis * VirtualClock.MILLI, Math::max);
+            }
+            case PARTITION ->
+                all.stream().filter(other -> other != machine).forEach(other -> repairs.add(site.cut(machine, other)));
+            case SLOW_DISK -> {
+                machine.slowDisk(random.between(20, 400));
+                repairs.add(() -> machine.slowDisk(0));
             }
         }
         clock.after(millis * VirtualClock.MILLI, () -> repairs.forEach(Runnable::run));

@@ -103,6 +103,11 @@ public final class SimMachine {
         process.ifPresent(running -> running.pause(millis * VirtualClock.MILLI));
     }
 
+    /** From now on, each operation on the log takes this much longer. */
+    public void slowDisk(long millis) {
+        disk.slow(millis * VirtualClock.MILLI);
+    }
+
     /** Blocks the group's callback thread for a time. */
     public void blockCallbacks(long millis) {
         container.ifPresent(running -> running.environment.blockCallbacks(millis * VirtualClock.MILLI));

@@ -333,14 +333,18 @@ public final class RetainedState {
             return CompletableFuture.runAsync(() -> {}, host.executors().transfer());
         }
         from.spool();
+        from.retain();
         ByteWriter notes = new ByteWriter().putLong(rank).putLong(digest).putLong(next);
         ViewCodec.texts(notes, List.copyOf(new TreeSet<>(others)));
         notes.putInt(tail.progress().size());
         tail.progress().forEach(notes::putLong);
         notes.putInt(tail.entries().size());
         tail.entries().forEach(entry -> TailCodec.write(notes, entry));
-        return CompletableFuture.runAsync(
-                () -> write(notes.toBytes(), from), host.executors().transfer());
+        // The storage executor may have yet to delete the previous file.
+        return CompletableFuture.runAsync(() -> {}, host.executors().storage())
+                .thenRunAsync(
+                        () -> write(notes.toBytes(), from), host.executors().transfer())
+                .thenRun(from::close);
     }
 
     private void write(byte[] notes, LocalSnapshot from) {
@@ -374,7 +378,7 @@ public final class RetainedState {
      * @return takes the state over. Run it on the group's thread
      */
     public Runnable readFile() throws IOException {
-        if (isOnDisk || host.disk().isMissing(LogFiles.RETAINED)) {
+        if (isOnDisk || !host.disk().names().contains(LogFiles.RETAINED)) {
             return () -> {};
         }
         return SnapshotFile.read(host.disk(), LogFiles.RETAINED, in -> {
