@@ -269,9 +269,8 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         if (request() == Request.SUSPEND) {
             // Also waits for a log's first snapshot.
             saved = retained.writeFile();
-        } else if (request() == Request.LEAVE) {
-            retained.discard();
         }
+        rescue.giveUp();
         retained.release();
         host.memory().close();
         whenLeft.accept(this);
@@ -281,6 +280,9 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     private void closeFiles(String why) {
         // Another node with this name can open the files when the last one is written.
         host.executors().storage().execute(() -> {
+            if (request() == Request.LEAVE) {
+                retained.deleteFile();
+            }
             host.disk().close();
             filesClosed.complete(null);
         });
@@ -309,7 +311,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     /** See {@link ConsortNode#hasLastCopy}. */
     boolean hasLastCopy() {
         LocalMember of = local;
-        if (retained.isOnlyInMemory()) {
+        if (retained.isOnlyInMemory() || rescue.isPending()) {
             return true;
         }
         if (of == null) {
@@ -322,7 +324,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     @Override
     public Request request() {
-        return request.get();
+        return Objects.requireNonNull(request.get());
     }
 
     /** Completes when the state that this node has saved so far is on disk, or the failure is logged. */
@@ -414,6 +416,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         Optional<LocalMember> member = local();
         return hangs.correct(status.snapshot(
                 retained.isOnlyInMemory()
+                        || rescue.isPending()
                         || member.filter(LocalMember::hasLastCopy).isPresent(),
                 Duration.ofNanos(host.settings().timing().suspicionNanos()),
                 member.map(LocalMember::threadSilence).orElse(Duration.ZERO)));

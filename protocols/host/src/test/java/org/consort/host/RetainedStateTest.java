@@ -105,6 +105,7 @@ class RetainedStateTest {
         cluster.network.heal();
         cluster.network.await("a condition", () -> cluster.group("c").status().has(Group.Condition.Kind.DISK_FAILING));
 
+        assertTrue(((HostedGroup) cluster.group("c")).hasLastCopy());
         Files.delete(directory);
         cluster.network.await("the file", () -> !files.isEmpty());
         assertSaves(cluster, files, "kept");

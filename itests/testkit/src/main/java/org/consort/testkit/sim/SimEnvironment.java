@@ -72,6 +72,11 @@ final class SimEnvironment implements Environment {
     }
 
     @Override
+    public String processId() {
+        return process.id();
+    }
+
+    @Override
     public long heapBytes() {
         return heapBytes;
     }

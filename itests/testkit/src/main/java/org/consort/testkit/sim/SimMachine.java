@@ -145,6 +145,11 @@ public final class SimMachine {
         });
     }
 
+    /** Flips a bit in this file of the group's folder. */
+    public void damage(String file) {
+        disk.flip(file);
+    }
+
     /** Moves the group's folder away. No process may run. */
     public void moveLogAway() {
         disk.wipe();

@@ -22,6 +22,7 @@ final class SimProcess {
 
     private final SimContext context;
     private final String name;
+    private final String id;
     private final List<SimThread> simThreads = new ArrayList<>();
     /** A group's use of a transport. */
     record Use(String transport, String group) {}
@@ -41,6 +42,7 @@ final class SimProcess {
     SimProcess(SimContext context, String name) {
         this.context = context;
         this.name = name;
+        this.id = name + "@" + context.clock.ran();
         // A random origin, which differs from process to process as a real clock's does.
         this.clockLeadNanos = context.random.between(0, 1_000) * VirtualClock.MILLI;
         this.reporter = new SimCrashReporter(this);
@@ -53,6 +55,11 @@ final class SimProcess {
 
     String name() {
         return name;
+    }
+
+    /** Differs from that of every other process. */
+    String id() {
+        return id;
     }
 
     boolean runs() {

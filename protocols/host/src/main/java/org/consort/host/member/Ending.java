@@ -177,8 +177,8 @@ final class Ending {
         }
         boolean agreed = state.excluded().isPresent() || state.isAlone();
         // An exclusion after the end of this member's epoch has not changed the view.
-        parts.crashReports.announceEnd(
-                agreed && parts.peers.members().stream().noneMatch(peer -> peer.epoch() > state.epoch()));
+        boolean isKnown = agreed && parts.peers.members().stream().noneMatch(peer -> peer.epoch() > state.epoch());
+        parts.crashReports.announceEnd(isKnown, isKnown && end == End.LEFT && !state.isAlone());
         if (end == End.LEFT && agreed) {
             return true;
         }

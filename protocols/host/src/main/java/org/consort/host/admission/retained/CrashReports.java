@@ -593,9 +593,10 @@ public final class CrashReports implements MembershipListener {
      * a crash.
      *
      * @param agreed whether they have a view without it, so that none waits for this
+     * @param isHandedOver whether it has asked for that view. They then have all its entries, and need not wait for a node that may never return
      */
-    public void announceEnd(boolean agreed) {
-        CrashReport last = markIfRetained(report());
+    public void announceEnd(boolean agreed, boolean isHandedOver) {
+        CrashReport last = isHandedOver ? report() : markIfRetained(report());
         end = Optional.of(last);
         if (!agreed) {
             context.notes().ended(last);

@@ -12,12 +12,14 @@ import java.util.function.Consumer;
 import org.consort.View;
 import org.consort.host.base.runtime.DataDirectory;
 import org.consort.host.base.runtime.Disk;
+import org.consort.host.base.runtime.DiskInUseException;
 import org.consort.host.base.wire.LogPosition;
 import org.consort.host.base.wire.StateCopy;
 import org.consort.host.base.wire.StateCopy.Kind;
 import org.consort.host.base.wire.StreamFraming;
 import org.consort.host.base.wire.TailCodec;
 import org.consort.host.base.wire.ViewCodec;
+import org.consort.host.durable.storage.CorruptLogException;
 import org.consort.host.durable.storage.LogFiles;
 import org.consort.host.durable.storage.SnapshotFile;
 import org.consort.host.kernel.context.GroupContext;
@@ -326,7 +328,7 @@ public final class RetainedState {
 
     // ---- while the node is suspended
 
-    /** Writes the state, if there is one, for the next node with this disk. The future completes on the transfer executor, also if that fails. */
+    /** Writes the state, if there is one, for the next node in this process. The future completes on the transfer executor, also if that fails. */
     public CompletableFuture<Void> writeFile() {
         LocalSnapshot from = copy;
         if (from == null || index == 0 || isEmpty) {
@@ -334,7 +336,11 @@ public final class RetainedState {
         }
         from.spool();
         from.retain();
-        ByteWriter notes = new ByteWriter().putLong(rank).putLong(digest).putLong(next);
+        ByteWriter notes = new ByteWriter()
+                .putText(host.environment().processId())
+                .putLong(rank)
+                .putLong(digest)
+                .putLong(next);
         ViewCodec.texts(notes, List.copyOf(new TreeSet<>(others)));
         notes.putInt(tail.progress().size());
         tail.progress().forEach(notes::putLong);
@@ -381,14 +387,30 @@ public final class RetainedState {
         if (isOnDisk || !host.disk().names().contains(LogFiles.RETAINED)) {
             return () -> {};
         }
-        return SnapshotFile.read(host.disk(), LogFiles.RETAINED, in -> {
-            ByteReader notes = ByteReader.of(StreamFraming.from(in).readAllBytes());
-            LocalSnapshot read = LocalSnapshot.read(in, host.executors().transfer(), directory(), fallbackBytes());
-            return () -> adopt(notes, read);
-        });
+        try {
+            return SnapshotFile.read(host.disk(), LogFiles.RETAINED, in -> {
+                ByteReader notes = ByteReader.of(StreamFraming.from(in).readAllBytes());
+                LocalSnapshot read = LocalSnapshot.read(in, host.executors().transfer(), directory(), fallbackBytes());
+                return () -> adopt(notes, read);
+            });
+        } catch (CorruptLogException e) {
+            LOG.error(
+                    "CONSORT-H309 group={} the file '{}' in {} is damaged, so this node continues without its state",
+                    host.requestedSettings().name(),
+                    LogFiles.RETAINED,
+                    host.disk().where());
+            host.disk().rename(LogFiles.RETAINED, LogFiles.ASIDE + LogFiles.RETAINED);
+            return () -> {};
+        } catch (IOException e) {
+            throw new IOException(
+                    e.getMessage() + ". To continue without the state in memory that this node had, delete the file '"
+                            + LogFiles.RETAINED + "'",
+                    e);
+        }
     }
 
     private void adopt(ByteReader notes, LocalSnapshot read) {
+        boolean isOfThisProcess = notes.getText().equals(host.environment().processId());
         rank = notes.getLong();
         digest = notes.getLong();
         next = notes.getLong();
@@ -405,6 +427,11 @@ public final class RetainedState {
         copy = read;
         isOnDisk = true;
         LOG.info("group={} retained=found index={}", host.requestedSettings().name(), index);
+        if (!isOfThisProcess) {
+            // The others know that this node's state has ended with its process, and may have stopped or started over
+            // since.
+            abandon();
+        }
     }
 
     /** A log, or a backup that is to be restored, takes precedence over the file. */
@@ -414,11 +441,16 @@ public final class RetainedState {
         }
     }
 
-    private void deleteFile() {
+    /** Deletes the file, even if it was not read. Storage executor. */
+    public void deleteFile() {
         try {
-            host.disk().delete(LogFiles.RETAINED);
-            host.disk().forceNames();
+            if (host.disk().names().contains(LogFiles.RETAINED)) {
+                host.disk().delete(LogFiles.RETAINED);
+                host.disk().forceNames();
+            }
             isOnDisk = false;
+        } catch (DiskInUseException e) {
+            // The file belongs to another process.
         } catch (IOException e) {
             LOG.warn(
                     "CONSORT-H309 group={} the file '{}' in {} is out of date, and can't be deleted: {}",

@@ -1,6 +1,7 @@
 package org.consort.host.base.runtime;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -96,4 +97,10 @@ public interface Environment {
 
     /** Reports the end of this process to others. */
     CrashReporter crashReporter();
+
+    /** Tells this process from all others that use the same data directory, before or after it. A restart of the host's bundle does not change it. */
+    default String processId() {
+        return ProcessHandle.current().pid() + "@"
+                + ManagementFactory.getRuntimeMXBean().getStartTime();
+    }
 }

@@ -9,8 +9,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -38,6 +40,7 @@ public final class StateRescue {
 
     private final GroupContext host;
     private final String group;
+    private final Set<LocalSnapshot> pending = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isListDue = new AtomicBoolean();
     private volatile CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
 
@@ -49,6 +52,18 @@ public final class StateRescue {
     /** Completes when all files so far are on disk, or their failures are logged. Any thread. */
     public CompletableFuture<Void> written() {
         return written;
+    }
+
+    /** Whether this node holds state that it has failed to save. Any thread. */
+    public boolean isPending() {
+        return !pending.isEmpty();
+    }
+
+    /** The node has left the group, so no failed write is tried again. */
+    public void giveUp() {
+        if (isPending()) {
+            LOG.error("CONSORT-H423 group={} this node leaves before it could write a rescue file", group);
+        }
     }
 
     /** Puts the group's rescue files into the status, and repeats that for as long as there are any. Blocks. */
@@ -79,13 +94,15 @@ public final class StateRescue {
         copy.spool();
         copy.retain();
         written = CompletableFuture.runAsync(
-                () -> writeRetained(copy, true), host.executors().transfer());
+                () -> writeRetained(copy), host.executors().transfer());
     }
 
-    private void writeRetained(LocalSnapshot copy, boolean isFirstTry) {
+    private void writeRetained(LocalSnapshot copy) {
         try {
             Path file = write(copy.head(), copy.spooled());
-            host.status().rescueFails(Optional.empty());
+            if (pending.remove(copy) && pending.isEmpty()) {
+                host.status().rescueFails(Optional.empty());
+            }
             host.status().diverged(file, copy.head().lastIndex());
             if (!copy.incompleteModels().isEmpty()) {
                 LOG.error(
@@ -95,13 +112,13 @@ public final class StateRescue {
                         copy.incompleteModels());
             }
         } catch (IOException | RuntimeException | Error e) {
-            if (isFirstTry) {
+            if (pending.add(copy)) {
                 LOG.error("CONSORT-H205 group={} the state that this node gives up can't be saved", group, e);
             }
             host.status()
                     .rescueFails(Optional.of("this node holds state that the group may lack, and can't save it: "
                             + e.getMessage() + ". Free some space, and don't stop the node"));
-            later(() -> writeRetained(copy, false));
+            later(() -> writeRetained(copy));
             return;
         }
         copy.close();

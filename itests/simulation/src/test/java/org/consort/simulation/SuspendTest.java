@@ -1,0 +1,127 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Set;
+import org.consort.Group;
+import org.consort.GroupSettings;
+import org.consort.database.Database;
+import org.consort.database.machine.DatabaseFactory;
+import org.consort.host.durable.storage.LogFiles;
+import org.consort.ring.RingFactory;
+import org.consort.testkit.sim.SimMachine;
+import org.consort.testkit.sim.SimSite;
+import org.consort.testkit.sim.VirtualClock;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The host's bundle stays stopped at one node of a group in memory, while the others go on. */
+class SuspendTest {
+    private static final long FOREVER = 3_600_000;
+
+    private final SimSite site = new SimSite(1, List.of(new RingFactory()), List.of(new DatabaseFactory()));
+    private final SimMachine a = site.machine("a");
+    private final SimMachine b = site.machine("b");
+    private final SimMachine c = site.machine("c");
+    private final GroupSettings settings = GroupSettings.named("orders")
+            .protocol("ring")
+            .seeds(a.address(), b.address(), c.address())
+            .with("suspicion.timeout.ms", "250")
+            .with("heartbeat.ms", "40")
+            .with("join.retry.ms", "40")
+            .with("found.delay.ms", "0");
+
+    @BeforeEach
+    void found() {
+        start(a, b, c);
+        write(a, "old");
+    }
+
+    @AfterEach
+    void close() {
+        site.close();
+    }
+
+    @Test
+    void the_state_of_an_earlier_process_is_rescued_and_not_served() {
+        suspend(c, FOREVER, settings);
+        c.kill(false);
+        write(a, "new");
+        for (SimMachine machine : List.of(b, a)) {
+            var unused = machine.stop();
+            pass(1_000);
+        }
+
+        start(a, b, c);
+
+        assertEquals(Set.of(), tables(c));
+        assertEquals(1, group(c).status().rescueFiles().size());
+    }
+
+    @Test
+    void a_node_that_has_left_and_never_returns_does_not_block_the_next_refresh() {
+        suspend(c, FOREVER, settings);
+        c.kill(false);
+        write(a, "new");
+
+        suspend(a, 2_000, settings);
+        suspend(b, 1_000, settings);
+        pass(3_000);
+
+        assertEquals(Set.of("old", "new"), tables(a));
+    }
+
+    @Test
+    void found_always_does_not_continue_with_an_older_state() {
+        suspend(a, 5_000, settings.with("found", "always"));
+        write(b, "new");
+        suspend(b, 6_000, settings);
+        suspend(c, 6_000, settings);
+        pass(9_000);
+
+        assertEquals(Set.of("old", "new"), tables(a));
+    }
+
+    @Test
+    void a_node_with_a_damaged_file_joins() {
+        suspend(c, 2_000, settings);
+        c.damage(LogFiles.RETAINED);
+        pass(3_000);
+
+        assertEquals(Set.of("old"), tables(c));
+    }
+
+    private void start(SimMachine... machines) {
+        List.of(machines).forEach(machine -> machine.start(settings));
+        pass(3_000);
+    }
+
+    private void suspend(SimMachine machine, long awayMillis, GroupSettings next) {
+        var unused = machine.refresh(List.of(), awayMillis, () -> next);
+        pass(500);
+    }
+
+    private void write(SimMachine machine, String table) {
+        machine.execute(() -> {
+            var unused = group(machine).get(Database.class).create(table);
+        });
+        pass(500);
+        assertTrue(tables(machine).contains(table));
+    }
+
+    private static Set<String> tables(SimMachine machine) {
+        assertTrue(group(machine).status().isHealthy(), group(machine).stateDetail());
+        return group(machine).get(Database.class).tables().keySet();
+    }
+
+    private static Group group(SimMachine machine) {
+        return machine.group().orElseThrow();
+    }
+
+    private void pass(long millis) {
+        site.clock().runUntil(site.clock().nowNanos() + millis * VirtualClock.MILLI);
+    }
+}
