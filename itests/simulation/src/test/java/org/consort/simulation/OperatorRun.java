@@ -114,7 +114,7 @@ final class OperatorRun {
         this.clock = site.clock();
         this.rules = new OperatorRules(clock);
         this.stack = List.of(RING, QUORUM, DURABLE).get(Math.floorMod(seed, 3));
-        this.policy = stack == RING && random.chance(0.3) ? View.Policy.LAST_SURVIVOR : View.Policy.MAJORITY;
+        this.policy = stack.equals(RING) && random.chance(0.3) ? View.Policy.LAST_SURVIVOR : View.Policy.MAJORITY;
     }
 
     /** Runs random tasks, or else the given ones. */
@@ -361,6 +361,11 @@ final class OperatorRun {
         pass(random.between(1, 3_000));
         for (SimMachine member : roster) {
             await(member.name() + " serves beside " + machine.name(), () -> serves(member));
+        }
+        if (isDurable() && roster.size() < 2) {
+            // A small durable group gives a joiner a vote.
+            pass(2_000);
+            await("the vote is removed", this::adjustVoters);
         }
         atOnce(List.of(machine), this::stop);
     }

@@ -13,6 +13,11 @@ class OperatorTest {
     }
 
     @Test
+    void a_forgotten_node_joins_the_only_voter() {
+        OperatorRun.run(156);
+    }
+
+    @Test
     void fresh_seeds() {
         Seeds.fresh("OperatorTest", 15).forEach(OperatorRun::run);
     }
