@@ -363,7 +363,7 @@ public final class Joiner {
         }
         if (force.isPresent()) {
             own = retained.describe();
-        } else if (found == Found.ALWAYS && !own.exists()) {
+        } else if (found == Found.ALWAYS && !own.isDurable() && !retained.wasSuspended()) {
             force = Optional.of(Force.IF_BLOCKED);
         }
         Map<String, StateCopy> copies = search.seeds().copies();

@@ -434,6 +434,11 @@ public final class RetainedState {
         }
     }
 
+    /** Whether the state is from the file. The other nodes may then be suspended too, with newer state. */
+    public boolean wasSuspended() {
+        return isOnDisk;
+    }
+
     /** A log, or a backup that is to be restored, takes precedence over the file. */
     public void abandonFile() {
         if (isOnDisk) {
