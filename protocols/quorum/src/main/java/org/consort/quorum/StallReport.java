@@ -25,6 +25,7 @@ final class StallReport {
 
     void begin(long nowNanos) {
         leaderlessNanos = nowNanos;
+        progressNanos = nowNanos;
     }
 
     /** True if the group is stalled. */

@@ -100,7 +100,7 @@ public final class EtcdServer implements AutoCloseable {
                 .start();
         this.portNumber = server.getPort();
         this.url = settings.url(portNumber);
-        var unused = threads.loop().scheduleWithFixedDelay(() -> check(store, cluster), 0, 1, TimeUnit.SECONDS);
+        var unused = threads.loop().scheduleWithFixedDelay(() -> tryCheck(store, cluster), 0, 1, TimeUnit.SECONDS);
         LOG.info("group={} serves table '{}' to etcd clients at {}", group.name(), settings.table(), url);
         closeBeforeLeaving();
     }
@@ -190,6 +190,17 @@ public final class EtcdServer implements AutoCloseable {
         } finally {
             threads.stop();
             closed.complete(null);
+        }
+    }
+
+    /** An exception would cancel all later checks. */
+    private void tryCheck(Store store, ClusterService cluster) {
+        try {
+            check(store, cluster);
+        } catch (NotExecutedException e) {
+            LOG.debug("group={} has no database at the moment", group.name(), e);
+        } catch (RuntimeException e) {
+            LOG.error("group={} a periodic check of the etcd server has failed", group.name(), e);
         }
     }
 

@@ -31,6 +31,7 @@ final class StatusReporter implements MembershipListener {
     private final Conditions.Source policyDiffers;
     private final Conditions.Source voterMissing;
     private final Conditions.Source storeNearlyFull;
+    private boolean hasJoined;
 
     /** @param advice what an operator can do about a stall, to be appended to its reason */
     StatusReporter(
@@ -55,6 +56,7 @@ final class StatusReporter implements MembershipListener {
                         state.namedStack(),
                         state.epoch(),
                         state.protocol().statistics());
+        hasJoined = true;
         // Only the founder of a durable group uses the names in its policy.
         String policyWarning =
                 state.isDurable() && view.policy() == context.settings().policy()
@@ -130,7 +132,8 @@ final class StatusReporter implements MembershipListener {
 
     /** Reports whether the group can continue, and why not. */
     void report() {
-        if (context.isJoining() || state.isBrieflyStalled() && context.status().state() == Group.State.ACTIVE) {
+        // The protocol may stall as it starts, before users can get the view.
+        if (!hasJoined || state.isBrieflyStalled() && context.status().state() == Group.State.ACTIVE) {
             return;
         }
         String stalled = state.stalled();

@@ -1,0 +1,95 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.consort.Group;
+import org.consort.GroupListener;
+import org.consort.GroupSettings;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.quorum.QuorumFactory;
+import org.consort.spi.Settings;
+import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.protocol.ProtocolFactory;
+import org.consort.testkit.sim.InterceptedProtocol;
+import org.consort.testkit.sim.SimMachine;
+import org.consort.testkit.sim.SimSite;
+import org.consort.testkit.sim.VirtualClock;
+import org.junit.jupiter.api.Test;
+
+/** Whoever sees that a node is active or blocked can get its view. */
+class FirstViewTest {
+
+    @Test
+    void a_founder_is_joining_until_it_has_a_view_although_its_protocol_stalls_at_once() {
+        assertEquals("view", found(new StallsAtStart()).get(0));
+    }
+
+    @Test
+    void a_founder_does_not_blame_its_disk() {
+        assertEquals(
+                List.of("view", "ACTIVE"),
+                found(new QuorumFactory()).stream().distinct().toList());
+    }
+
+    /** Returns the events after the state {@code JOINING}. */
+    private static List<String> found(ProtocolFactory protocol) {
+        List<String> events = new ArrayList<>();
+        try (SimSite site = new SimSite(1, List.of(protocol), List.of())) {
+            // A real clock does not begin at zero.
+            site.clock().runUntil(60_000 * VirtualClock.MILLI);
+            SimMachine a = site.machine("a");
+            a.start(GroupSettings.named("orders")
+                    .protocol("quorum")
+                    .with("quorum.storage", "durable")
+                    .seeds(a.address()));
+            a.group().orElseThrow().listen(new GroupListener() {
+                @Override
+                public void onView(View view) {
+                    events.add("view");
+                }
+
+                @Override
+                public void onState(Group.State state, String why) {
+                    events.add(state.name());
+                }
+            });
+            site.clock().runUntil(70_000 * VirtualClock.MILLI);
+        }
+
+        events.removeIf("JOINING"::equals);
+        return events;
+    }
+
+    private static final class StallsAtStart implements ProtocolFactory {
+        private final QuorumFactory real = new QuorumFactory();
+
+        @Override
+        public String type() {
+            return real.type();
+        }
+
+        @Override
+        public void validate(Settings settings, View view) {
+            real.validate(settings, view);
+        }
+
+        @Override
+        public boolean isDurable(Settings settings) {
+            return real.isDurable(settings);
+        }
+
+        @Override
+        public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
+            return new InterceptedProtocol(type(), real, (node, method) -> {
+                        if (method.equals("start")) {
+                            context.stalled("planted");
+                        }
+                    })
+                    .create(settings, self, context);
+        }
+    }
+}
