@@ -2,6 +2,7 @@ package org.consort.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -370,6 +371,26 @@ class RestartTest {
                         process -> assertTrue(
                                 scenario.forced.toString().contains("its disk is failing"), scenario.forced::toString))
                 .servesWithin("a", 4_000)
+                .run();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void a_force_does_not_continue_on_a_disk_that_is_known_to_fail(String asked) {
+        DurableScenario scenario =
+                new DurableScenario(2, 5).withLoadEvery(100).kill("e").kill("b");
+        scenario.then(new Fault.DiskFull("a", 12_000), 1_000)
+                .kill("d")
+                .kill("c")
+                .start("b")
+                .then(new Fault.Force(asked, DURABLE, Force.IF_BLOCKED))
+                .check("b", process -> {
+                    assertTrue(scenario.forced.toString().contains("or stop that node"), scenario.forced::toString);
+                    assertNotEquals(Group.State.LEFT, process.group().state());
+                })
+                .start("c")
+                .start("d")
+                .servesWithin("b", 4_000)
                 .run();
     }
 

@@ -389,6 +389,13 @@ public final class ForcedStackChange {
         Optional<String> clash = refusal(go.stack(), by);
         if (!go.isAutomatic() && View.forces(state.view().line()) == View.forces(~0L)) {
             clash = Optional.of("the group was forced too often: found a new group");
+        } else if (state.isDiskFailing()
+                && state.stackOf(go.stack(), state.mainPath())
+                        .filter(next -> !next.isInMemory())
+                        .isPresent()) {
+            // The others would stop, and the new log could not begin.
+            clash = Optional.of(context.self().name() + " has the longest log, but its disk is failing. Repair it,"
+                    + " or stop that node to continue without the entries that only it has");
         }
 
         if (clash.isPresent() || kind() == Kind.ACTIVE && !go.evenIfOrdering()) {
