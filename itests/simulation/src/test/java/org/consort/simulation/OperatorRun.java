@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -29,6 +31,7 @@ import org.consort.memory.machine.MemoryFactory;
 import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
 import org.consort.testkit.sim.Fault;
+import org.consort.testkit.sim.InterceptedProtocol;
 import org.consort.testkit.sim.SeededRandom;
 import org.consort.testkit.sim.SimMachine;
 import org.consort.testkit.sim.SimSite;
@@ -63,7 +66,8 @@ final class OperatorRun {
         RESTORE,
         FORCE,
         BOOT_FORGOTTEN,
-        BLOCK_LISTENER
+        BLOCK_LISTENER,
+        CORRECT_PROTOCOL
     }
 
     /** Where they do it. */
@@ -102,13 +106,17 @@ final class OperatorRun {
     /** How many processes of each machine have been killed. */
     private final Map<SimMachine, Long> processes = new HashMap<>();
 
+    /** The nodes whose protocols are about to throw an exception. */
+    private final Set<String> faulty;
+
     private final View.Policy policy;
     private ProtocolStack stack;
     private long dampingMillis = 50;
     private long faultsEndNanos;
     private boolean isChangingVoters;
 
-    private OperatorRun(long seed, SimSite site) {
+    private OperatorRun(long seed, SimSite site, Set<String> faulty) {
+        this.faulty = faulty;
         this.random = new SeededRandom(seed ^ 0x0BE7);
         this.site = site;
         this.clock = site.clock();
@@ -119,11 +127,19 @@ final class OperatorRun {
 
     /** Runs random tasks, or else the given ones. */
     static void run(long seed, Task... tasks) {
+        Set<String> faulty = new HashSet<>();
+        BiConsumer<String, String> bug = (node, method) -> {
+            if (method.equals("burstEnd") && faulty.remove(node)) {
+                throw new IllegalStateException("planted");
+            }
+        };
         try (SimSite site = new SimSite(
                 seed,
-                List.of(new RingFactory(), new QuorumFactory()),
+                List.of(
+                        new InterceptedProtocol("ring", new RingFactory(), bug),
+                        new InterceptedProtocol("quorum", new QuorumFactory(), bug)),
                 List.of(new DatabaseFactory(), new MemoryFactory(), new ControlFactory(), new EquilibriumFactory()))) {
-            OperatorRun run = new OperatorRun(seed, site);
+            OperatorRun run = new OperatorRun(seed, site, faulty);
             try {
                 run.work(List.of(tasks));
             } catch (AssertionError | RuntimeException e) {
@@ -181,6 +197,7 @@ final class OperatorRun {
             case FORCE -> force();
             case BOOT_FORGOTTEN -> bootForgotten();
             case BLOCK_LISTENER -> blockListener();
+            case CORRECT_PROTOCOL -> correctProtocol();
         }
     }
 
@@ -377,6 +394,18 @@ final class OperatorRun {
         if (!group(machine).status().has(Kind.SLOW_CALLBACKS)) {
             throw new AssertionError("Honest: " + machine.name() + " does not name its blocked listener");
         }
+    }
+
+    /** The protocol throws an exception at every member. The operator installs a corrected bundle. */
+    private void correctProtocol() {
+        if (!isDurable()) {
+            rules.excuseLosses();
+        }
+        roster.forEach(rules::observe);
+        faulty.addAll(names(roster));
+        pass(random.between(100, 2_000));
+        faulty.clear();
+        atOnce(roster, machine -> machine.update(Fault.Part.PROTOCOL, 10));
     }
 
     // ---- faults
