@@ -3,13 +3,17 @@ package org.consort.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.consort.Force;
 import org.consort.Group;
+import org.consort.Group.Condition.Kind;
 import org.consort.GroupSettings;
 import org.consort.database.Database;
 import org.consort.database.machine.DatabaseFactory;
-import org.consort.host.durable.storage.LogFiles;
 import org.consort.ring.RingFactory;
 import org.consort.testkit.sim.SimMachine;
 import org.consort.testkit.sim.SimSite;
@@ -46,7 +50,7 @@ class SuspendTest {
     }
 
     @Test
-    void the_state_of_an_earlier_process_is_rescued_and_not_served() {
+    void the_state_of_an_earlier_process_is_not_served() {
         suspend(c, FOREVER, settings);
         c.kill(false);
         write(a, "new");
@@ -58,7 +62,6 @@ class SuspendTest {
         start(a, b, c);
 
         assertEquals(Set.of(), tables(c));
-        assertEquals(1, group(c).status().rescueFiles().size());
     }
 
     @Test
@@ -86,12 +89,52 @@ class SuspendTest {
     }
 
     @Test
-    void a_node_with_a_damaged_file_joins() {
-        suspend(c, 2_000, settings);
-        c.damage(LogFiles.RETAINED);
+    void the_state_needs_no_disk() throws IOException {
+        for (SimMachine machine : List.of(a, b, c)) {
+            machine.fillDisk(true);
+            block(machine);
+            suspend(machine, 3_000, settings);
+        }
+        pass(5_000);
+
+        assertEquals(Set.of("old"), tables(c));
+    }
+
+    @Test
+    void a_rescue_file_that_could_not_be_written_is_written_after_a_refresh() throws IOException {
+        Path blocked = block(c);
+        List<Runnable> repairs = List.of(site.cut(c, a), site.cut(c, b));
+        pass(2_000);
+        c.execute(() -> {
+            var unused = group(c).changeStack(group(c).stack(), Force.IF_BLOCKED);
+        });
+        pass(1_000);
+        write(c, "c");
+        // The side that was forced more often prevails.
+        for (int i = 0; i < 2; i++) {
+            a.execute(() -> {
+                var unused = group(a).changeStack(group(a).stack(), Force.EVEN_IF_ORDERING);
+            });
+            pass(2_000);
+        }
+        repairs.forEach(Runnable::run);
+        pass(5_000);
+        assertTrue(group(c).status().has(Kind.DISK_FAILING), group(c).stateDetail());
+
+        suspend(c, 100, settings);
+        pass(2_000);
+        assertTrue(group(c).status().has(Kind.DISK_FAILING), group(c).stateDetail());
+        Files.delete(blocked);
         pass(3_000);
 
         assertEquals(Set.of("old"), tables(c));
+        assertEquals(1, group(c).status().rescueFiles().size());
+    }
+
+    /** Puts a file in place of the data directory. */
+    private static Path block(SimMachine machine) throws IOException {
+        Files.deleteIfExists(machine.dataDirectory());
+        return Files.createFile(machine.dataDirectory());
     }
 
     private void start(SimMachine... machines) {

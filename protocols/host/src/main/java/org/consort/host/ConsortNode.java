@@ -360,29 +360,16 @@ public final class ConsortNode implements Node {
                 && hosted.local().filter(member -> member.context().isEjected()).isPresent();
     }
 
-    /**
-     * Announces to the members of all groups that this node will be silent on purpose, for at most {@code maxNanos}.
-     * The members do not suspect it meanwhile, up to their {@code pause.limit.ms}.
-     */
-    public void announcePause(long maxNanos) {
-        synchronized (groups) {
-            groups.values()
-                    .forEach(group -> group.local()
-                            .ifPresent(local -> local.context()
-                                    .execute(() -> local.updates().transport().announcePause(maxNanos))));
-        }
-    }
-
     @Override
     public void close() {
         close(HostedGroup::leave);
     }
 
     /**
-     * Leaves a group because the code that runs it is about to be restarted. The state of a group in memory goes to a file.
-     * The next node that joins the group with this data directory continues as if this one had only rejoined.
+     * Leaves a group because the code that runs it is about to be restarted. The state of a group in memory goes to
+     * {@link Environment#suspendedGroups}. The next node that joins the group from there continues as if this one had only rejoined.
      *
-     * @return completes when the node has left, and that file is written
+     * @return completes when the node has left, and the state is there
      */
     public static CompletableFuture<Void> suspend(Group group) {
         return group instanceof HostedGroup hosted ? hosted.suspend() : group.leave();

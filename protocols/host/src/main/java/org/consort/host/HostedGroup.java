@@ -125,6 +125,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
                     host.modules().takeAbstractions(),
                     new Settings("group " + name(), host.requestedSettings().settings()),
                     this);
+            retained.resume();
         } catch (RuntimeException e) {
             host.executors().close();
             throw e;
@@ -268,10 +269,11 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         status.state(State.LEFT, why);
         if (request() == Request.SUSPEND) {
             // Also waits for a log's first snapshot.
-            saved = retained.writeFile();
+            saved = retained.suspend(rescue::takePending);
+        } else {
+            rescue.giveUp();
         }
-        rescue.giveUp();
-        retained.release();
+        retained.discard();
         host.memory().close();
         whenLeft.accept(this);
         var unused = saved.thenRun(() -> closeFiles(why));
@@ -280,9 +282,6 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     private void closeFiles(String why) {
         // Another node with this name can open the files when the last one is written.
         host.executors().storage().execute(() -> {
-            if (request() == Request.LEAVE) {
-                retained.deleteFile();
-            }
             host.disk().close();
             filesClosed.complete(null);
         });

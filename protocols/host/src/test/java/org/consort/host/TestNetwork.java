@@ -6,6 +6,7 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -173,8 +174,15 @@ final class TestNetwork {
         private final boolean keeps = keepsFiles;
         private final long heap = heapBytes;
 
+        private final Map<String, List<?>> suspendedGroups = new HashMap<>();
+
         TestEnvironment(String node) {
             this.node = node;
+        }
+
+        @Override
+        public Map<String, List<?>> suspendedGroups() {
+            return suspendedGroups;
         }
 
         @Override

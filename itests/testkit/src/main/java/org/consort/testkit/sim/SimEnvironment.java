@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Registration;
@@ -72,8 +73,8 @@ final class SimEnvironment implements Environment {
     }
 
     @Override
-    public String processId() {
-        return process.id();
+    public Map<String, List<?>> suspendedGroups() {
+        return process.suspendedGroups;
     }
 
     @Override
@@ -117,7 +118,7 @@ final class SimEnvironment implements Environment {
     public DataDirectory dataDirectory() {
         try {
             // Creating a directory that exists costs an exception.
-            if (!Files.isDirectory(directory.path())) {
+            if (!Files.exists(directory.path())) {
                 Files.createDirectories(directory.path());
             }
             return directory;

@@ -145,9 +145,9 @@ public final class SimMachine {
         });
     }
 
-    /** Flips a bit in this file of the group's folder. */
-    public void damage(String file) {
-        disk.flip(file);
+    /** Fills the disk, or frees it. */
+    public void fillDisk(boolean isFull) {
+        disk.full(isFull);
     }
 
     /** Moves the group's folder away. No process may run. */

@@ -20,9 +20,11 @@ final class SimProcess {
         SILENT
     }
 
+    /** See {@link org.consort.host.base.runtime.Environment#suspendedGroups}. */
+    final Map<String, List<?>> suspendedGroups = new LinkedHashMap<>();
+
     private final SimContext context;
     private final String name;
-    private final String id;
     private final List<SimThread> simThreads = new ArrayList<>();
     /** A group's use of a transport. */
     record Use(String transport, String group) {}
@@ -42,7 +44,6 @@ final class SimProcess {
     SimProcess(SimContext context, String name) {
         this.context = context;
         this.name = name;
-        this.id = name + "@" + context.clock.ran();
         // A random origin, which differs from process to process as a real clock's does.
         this.clockLeadNanos = context.random.between(0, 1_000) * VirtualClock.MILLI;
         this.reporter = new SimCrashReporter(this);
@@ -55,11 +56,6 @@ final class SimProcess {
 
     String name() {
         return name;
-    }
-
-    /** Differs from that of every other process. */
-    String id() {
-        return id;
     }
 
     boolean runs() {

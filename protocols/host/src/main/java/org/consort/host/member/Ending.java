@@ -149,7 +149,7 @@ final class Ending {
             context.counters().add(Count.DIVERGENCES);
             retained.requireFullTransfer();
         } else {
-            retained.release();
+            retained.discard();
         }
     }
 

@@ -383,6 +383,10 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     /** Leaves the group, and forgets a state in memory. */
     void drop() {
         close("because its configuration was deleted", false);
+        if (inEffect.isPresent()) {
+            // The node may have left before, to wait for a module.
+            node.suspendedGroups.remove(name());
+        }
     }
 
     private void close(String why, boolean keepsState) {

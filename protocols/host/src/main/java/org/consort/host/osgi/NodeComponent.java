@@ -2,9 +2,11 @@ package org.consort.host.osgi;
 
 import java.nio.file.Path;
 import java.util.Hashtable;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.Node;
@@ -17,6 +19,8 @@ import org.consort.spi.transport.Transport;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkEvent;
 import org.osgi.framework.FrameworkListener;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -31,8 +35,13 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 @Component(service = NodeComponent.class, immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class NodeComponent {
 
+    private static final String SUSPENDED = "consort.suspended.groups";
+
     /** The groups whose configurations were just deleted, by name. Whoever removes one takes it over. */
     final Map<String, ConfiguredGroup> orphans = new ConcurrentHashMap<>();
+
+    /** See {@link JvmEnvironment#suspendedGroups}. */
+    final Map<String, List<?>> suspendedGroups;
 
     final Path data;
     private final ConsortNode node;
@@ -47,11 +56,32 @@ public final class NodeComponent {
     public NodeComponent(BundleContext bundles, @Reference NodeConfiguration.Accepted configuration) {
         this.bundles = bundles;
         this.data = configuration.data;
+        this.suspendedGroups = suspendedGroups(bundles);
         NodeSettings settings = configuration.settings;
-        JvmEnvironment environment = new JvmEnvironment(settings.name(), configuration.data, true);
+        JvmEnvironment environment = new JvmEnvironment(settings.name(), configuration.data, suspendedGroups);
         this.node = ConsortNode.open(settings, modules, environment);
         configuration.isNodeNeeded = () -> node.groups().stream().anyMatch(NodeComponent::holdsState);
         bundles.addFrameworkListener(whenStarted);
+    }
+
+    /** The map is a service of the framework's own bundle, which no refresh stops. */
+    @SuppressWarnings({"unchecked", "rawtypes"})
+    private static Map<String, List<?>> suspendedGroups(BundleContext bundles) {
+        BundleContext framework = bundles.getBundle(0).getBundleContext();
+        try {
+            ServiceReference<ConcurrentMap> service =
+                    framework.getServiceReferences(ConcurrentMap.class, "(" + SUSPENDED + "=true)").stream()
+                            .findFirst()
+                            .orElseGet(() -> framework
+                                    .registerService(
+                                            ConcurrentMap.class,
+                                            new ConcurrentHashMap<>(),
+                                            new Hashtable<>(Map.of(SUSPENDED, true)))
+                                    .getReference());
+            return framework.getService(service);
+        } catch (InvalidSyntaxException e) {
+            throw new AssertionError(e);
+        }
     }
 
     static boolean holdsState(Group group) {

@@ -1,9 +1,10 @@
 package org.consort.host.admission.retained;
 
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -15,7 +16,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.consort.host.base.runtime.DataDirectory;
 import org.consort.host.base.runtime.Spool;
-import org.consort.host.base.wire.StreamFraming;
+import org.consort.host.base.wire.ViewCodec;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.log.ModelStandIn;
 import org.consort.host.kernel.log.StateMachineLookup;
@@ -189,9 +190,14 @@ public final class LocalSnapshot {
         return isConsumed;
     }
 
+    /** Whether all models have written their states. Transfer executor, after {@link #spool}. */
+    boolean isComplete() {
+        return spools.size() == names.size();
+    }
+
     /** Restores all models. Transfer executor, after {@link #spool}. */
     public GroupSnapshot.Head restore(StateMachineLookup models) throws IOException {
-        if (spools.size() != names.size()) {
+        if (!isComplete()) {
             throw new IOException("it is gone");
         }
         restoreSpooled(models);
@@ -203,39 +209,36 @@ public final class LocalSnapshot {
         return Map.copyOf(spools);
     }
 
-    /** Writes the whole state. Transfer executor, after {@link #spool}. */
-    public void writeTo(OutputStream out) throws IOException {
-        if (spools.size() != names.size()) {
-            throw new IOException("a model could not write its state");
-        }
-        ByteWriter buffered = new ByteWriter().putInt(standIns.size());
-        standIns.forEach((name, standIn) -> standIn.write(buffered.putText(name)));
-        StreamFraming.write(out, buffered.toBytes());
-        GroupSnapshot.ofSpools(head, spools).writeTo(out);
+    /**
+     * Gives up the state. The result has only classes of the JDK. Transfer executor, after {@link #spool}.
+     *
+     * @see Spool#detach
+     */
+    synchronized List<?> detach() throws IOException {
+        ByteArrayOutputStream headBytes = new ByteArrayOutputStream();
+        GroupSnapshot.ofSpools(head, Map.of()).writeTo(headBytes);
+        ByteWriter notes = new ByteWriter();
+        ViewCodec.texts(notes, names);
+        notes.putInt(standIns.size());
+        standIns.forEach((name, standIn) -> standIn.write(notes.putText(name)));
+        Map<String, List<?>> models = new HashMap<>();
+        spools.forEach((name, spool) -> models.put(name, spool.detach()));
+        spools.clear();
+        return List.of(headBytes.toByteArray(), notes.toBytes(), models);
     }
 
-    /** Reads what {@link #writeTo} has written. The result is {@linkplain #spool spooled}. May block. */
-    public static LocalSnapshot read(InputStream in, Executor transfer, DataDirectory directory, long fallbackBytes)
-            throws IOException {
-        ByteReader buffered = ByteReader.of(StreamFraming.from(in).readAllBytes());
-        Map<String, Spool> spools = new HashMap<>();
-        try {
-            GroupSnapshot.Head head = GroupSnapshot.read(in, (model, state) -> {
-                Spool into = new Spool(directory, MEMORY_BYTES, fallbackBytes);
-                spools.put(model, into);
-                state.transferTo(into);
-            });
-            LocalSnapshot read = new LocalSnapshot(head, transfer, directory, fallbackBytes, (same, never) -> {});
-            for (int left = buffered.getInt(); left > 0; left--) {
-                read.standIns.put(buffered.getText(), ModelStandIn.read(buffered));
-            }
-            read.spools.putAll(spools);
-            read.names.addAll(spools.keySet());
-            return read;
-        } catch (IOException | RuntimeException e) {
-            spools.values().forEach(Spool::discard);
-            throw e;
+    /** Takes over what {@link #detach} has returned. The result is {@linkplain #spool spooled}. */
+    static LocalSnapshot attach(List<?> parts, Executor transfer, DataDirectory directory) throws IOException {
+        GroupSnapshot.Head head = GroupSnapshot.readHead(new ByteArrayInputStream((byte[]) parts.get(0)));
+        LocalSnapshot copy = new LocalSnapshot(head, transfer, directory, 0, (same, never) -> {});
+        ByteReader notes = ByteReader.of((byte[]) parts.get(1));
+        copy.names.addAll(ViewCodec.texts(notes));
+        for (int left = notes.getInt(); left > 0; left--) {
+            copy.standIns.put(notes.getText(), ModelStandIn.read(notes));
         }
+        ((Map<?, ?>) parts.get(2))
+                .forEach((name, spool) -> copy.spools.put((String) name, Spool.attach(directory, (List<?>) spool)));
+        return copy;
     }
 
     /** Adds a user, which has to {@link #close} this snapshot too. */

@@ -2,6 +2,7 @@ package org.consort.host.admission.retained;
 
 import java.io.IOException;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -9,19 +10,14 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.consort.View;
 import org.consort.host.base.runtime.DataDirectory;
-import org.consort.host.base.runtime.Disk;
-import org.consort.host.base.runtime.DiskInUseException;
 import org.consort.host.base.wire.LogPosition;
 import org.consort.host.base.wire.StateCopy;
 import org.consort.host.base.wire.StateCopy.Kind;
-import org.consort.host.base.wire.StreamFraming;
 import org.consort.host.base.wire.TailCodec;
 import org.consort.host.base.wire.ViewCodec;
-import org.consort.host.durable.storage.CorruptLogException;
-import org.consort.host.durable.storage.LogFiles;
-import org.consort.host.durable.storage.SnapshotFile;
 import org.consort.host.kernel.context.GroupContext;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.log.Lineage;
@@ -41,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * is in the group, the one that has retained most continues with it. See {@code docs/internals/adr/0041-retained-state.md}.
  * It is also the state from which the node continues if a member sends it the entries that it has missed ({@code
  * docs/internals/adr/0047-incremental-rejoin.md}). A node with a log on disk keeps a copy so that it need not read its snapshot again. While the code of a node is restarted, the state
- * waits in the file {@link LogFiles#RETAINED}.
+ * waits as a {@link SuspendedState}.
  *
  * <p>Group's thread; the state itself is written and read on the transfer executor.
  */
@@ -83,8 +79,7 @@ public final class RetainedState {
     /** Whether the copy is in a rescue file. */
     private boolean isRescued;
 
-    /** Whether this state, or an earlier one of this node, is in the file. */
-    private volatile boolean isOnDisk;
+    private boolean wasSuspended;
 
     /** @param rescue writes a copy to a file */
     public RetainedState(GroupContext host, Consumer<LocalSnapshot> rescue) {
@@ -328,16 +323,18 @@ public final class RetainedState {
 
     // ---- while the node is suspended
 
-    /** Writes the state, if there is one, for the next node in this process. The future completes on the transfer executor, also if that fails. */
-    public CompletableFuture<Void> writeFile() {
-        LocalSnapshot from = copy;
-        if (from == null || index == 0 || isEmpty) {
-            return CompletableFuture.runAsync(() -> {}, host.executors().transfer());
-        }
-        from.spool();
-        from.retain();
+    /**
+     * Leaves the state, if there is one, to the next node in this process. That needs no disk space.
+     *
+     * @param unsaved called on the transfer executor. Gives up the copies whose rescue files could not be written
+     * @return completes on that executor
+     */
+    public CompletableFuture<Void> suspend(Supplier<Set<LocalSnapshot>> unsaved) {
+        Optional<LocalSnapshot> kept = Optional.ofNullable(copy).filter(same -> index != 0 && !isEmpty);
+        kept.ifPresent(LocalSnapshot::spool);
+        kept.ifPresent(LocalSnapshot::retain);
         ByteWriter notes = new ByteWriter()
-                .putText(host.environment().processId())
+                .putFlag(isRescued)
                 .putLong(rank)
                 .putLong(digest)
                 .putLong(next);
@@ -346,71 +343,35 @@ public final class RetainedState {
         tail.progress().forEach(notes::putLong);
         notes.putInt(tail.entries().size());
         tail.entries().forEach(entry -> TailCodec.write(notes, entry));
-        // The storage executor may have yet to delete the previous file.
-        return CompletableFuture.runAsync(() -> {}, host.executors().storage())
-                .thenRunAsync(
-                        () -> write(notes.toBytes(), from), host.executors().transfer())
-                .thenRun(from::close);
-    }
-
-    private void write(byte[] notes, LocalSnapshot from) {
-        String group = host.requestedSettings().name();
-        String unfinished = LogFiles.RETAINED + ".new";
-        Disk disk = host.disk();
-        try {
-            SnapshotFile.write(disk, unfinished, out -> {
-                StreamFraming.write(out, notes);
-                from.writeTo(out);
-            });
-            disk.rename(unfinished, LogFiles.RETAINED);
-            disk.forceNames();
-            LOG.info(
-                    "group={} retained=saved dir={} index={}",
-                    group,
-                    disk.where(),
-                    from.head().lastIndex());
-        } catch (IOException | RuntimeException e) {
-            LOG.error(
-                    "CONSORT-H309 group={} the state that this node had in memory can't be saved in {}, and is lost unless another node has it",
-                    group,
-                    disk.where(),
-                    e);
-        }
+        return CompletableFuture.runAsync(
+                () -> {
+                    Set<LocalSnapshot> toRescue = new LinkedHashSet<>(unsaved.get());
+                    // Nobody may continue with a copy that lacks a model.
+                    kept.filter(each -> !each.isComplete()).ifPresent(toRescue::add);
+                    new SuspendedState(kept.filter(LocalSnapshot::isComplete), notes.toBytes(), toRescue).put(host);
+                },
+                host.executors().transfer());
     }
 
     /**
-     * Reads the file, unless this object has done so before. Storage executor.
+     * Takes over what a suspended node has left. Call it before the first member starts.
      *
-     * @return takes the state over. Run it on the group's thread
+     * @throws IllegalStateException if this version of the host can't read it. It is kept then
      */
-    public Runnable readFile() throws IOException {
-        if (isOnDisk || !host.disk().names().contains(LogFiles.RETAINED)) {
-            return () -> {};
-        }
-        try {
-            return SnapshotFile.read(host.disk(), LogFiles.RETAINED, in -> {
-                ByteReader notes = ByteReader.of(StreamFraming.from(in).readAllBytes());
-                LocalSnapshot read = LocalSnapshot.read(in, host.executors().transfer(), directory(), fallbackBytes());
-                return () -> adopt(notes, read);
-            });
-        } catch (CorruptLogException e) {
-            LOG.error(
-                    "CONSORT-H309 group={} the file '{}' in {} is damaged, so this node continues without its state",
-                    host.requestedSettings().name(),
-                    LogFiles.RETAINED,
-                    host.disk().where());
-            host.disk().rename(LogFiles.RETAINED, LogFiles.ASIDE + LogFiles.RETAINED);
-            return () -> {};
-        } catch (IOException e) {
-            throw new IOException(
-                    e.getMessage() + ". To continue without the state in memory that this node had, delete the file '"
-                            + LogFiles.RETAINED + "'",
-                    e);
-        }
+    public void resume() {
+        SuspendedState.take(host).ifPresent(left -> {
+            left.retained().ifPresent(kept -> adopt(ByteReader.of(left.notes()), kept));
+            for (LocalSnapshot each : left.unsaved()) {
+                rescue.accept(each);
+                if (each != copy) {
+                    each.close();
+                }
+            }
+        });
     }
 
-    private void adopt(ByteReader notes, LocalSnapshot read) {
-        boolean isOfThisProcess = notes.getText().equals(host.environment().processId());
+    private void adopt(ByteReader notes, LocalSnapshot kept) {
+        isRescued = notes.getFlag();
         rank = notes.getLong();
         digest = notes.getLong();
         next = notes.getLong();
@@ -418,52 +379,20 @@ public final class RetainedState {
         tail = new UndeliveredTail(
                 notes.getList(Integer.MAX_VALUE, ByteReader::getLong),
                 notes.getList(Integer.MAX_VALUE, TailCodec::read));
-        GroupSnapshot.Head head = read.head();
+        GroupSnapshot.Head head = kept.head();
         index = head.lastIndex();
         epoch = head.epoch();
         protocol = head.stack().protocol();
         line = head.view().line();
         number = head.view().number();
-        copy = read;
-        isOnDisk = true;
+        copy = kept;
+        wasSuspended = true;
         LOG.info("group={} retained=found index={}", host.requestedSettings().name(), index);
-        if (!isOfThisProcess) {
-            // The others know that this node's state has ended with its process, and may have stopped or started over
-            // since.
-            abandon();
-        }
     }
 
-    /** Whether the state is from the file. The other nodes may then be suspended too, with newer state. */
+    /** Whether the state is that of a suspended node. The other nodes may then be suspended too, with newer state. */
     public boolean wasSuspended() {
-        return isOnDisk;
-    }
-
-    /** A log, or a backup that is to be restored, takes precedence over the file. */
-    public void abandonFile() {
-        if (isOnDisk) {
-            abandon();
-        }
-    }
-
-    /** Deletes the file, even if it was not read. Storage executor. */
-    public void deleteFile() {
-        try {
-            if (host.disk().names().contains(LogFiles.RETAINED)) {
-                host.disk().delete(LogFiles.RETAINED);
-                host.disk().forceNames();
-            }
-            isOnDisk = false;
-        } catch (DiskInUseException e) {
-            // The file belongs to another process.
-        } catch (IOException e) {
-            LOG.warn(
-                    "CONSORT-H309 group={} the file '{}' in {} is out of date, and can't be deleted: {}",
-                    host.requestedSettings().name(),
-                    LogFiles.RETAINED,
-                    host.disk().where(),
-                    e.toString());
-        }
+        return wasSuspended;
     }
 
     // ---- continuing alone, and dropping the state
@@ -535,16 +464,9 @@ public final class RetainedState {
         }
     }
 
-    /** The group continues with it, or an operator stops this node. */
+    /** The group continues with it, it is saved, or an operator stops this node. */
     public void discard() {
-        if (isOnDisk) {
-            host.executors().storage().execute(this::deleteFile);
-        }
-        release();
-    }
-
-    /** Like {@link #discard}, but leaves the file to the next node. */
-    public void release() {
+        wasSuspended = false;
         index = 0;
         tail = UndeliveredTail.NONE;
         others = Set.of();

@@ -1,8 +1,8 @@
 package org.consort.host.base.runtime;
 
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.consort.Registration;
@@ -98,9 +98,8 @@ public interface Environment {
     /** Reports the end of this process to others. */
     CrashReporter crashReporter();
 
-    /** Tells this process from all others that use the same data directory, before or after it. A restart of the host's bundle does not change it. */
-    default String processId() {
-        return ProcessHandle.current().pid() + "@"
-                + ManagementFactory.getRuntimeMXBean().getStartTime();
-    }
+    /**
+     * Where suspended groups leave their state, by name. The next node in this process has to get the same map, even if its classes are new. Thread-safe.
+     */
+    Map<String, List<?>> suspendedGroups();
 }

@@ -44,6 +44,7 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
     private final boolean keepsFiles;
     private final CrashReporter crashReporter;
     private final ScheduledExecutorService alarms;
+    private volatile Map<String, List<?>> suspendedGroups = new ConcurrentHashMap<>();
 
     /** Roles do not share threads: a late interrupt that was meant for a callback would close the file of a log. */
     private final Map<String, ThreadPoolExecutor> threadsByRole = new ConcurrentHashMap<>();
@@ -57,6 +58,12 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
      */
     public JvmEnvironment(String nodeName, Path dataDirectory, boolean keepsFiles) {
         this(nodeName, dataDirectory, keepsFiles, JvmCrashReporter.INSTANCE);
+    }
+
+    /** Creates an environment for a container, which provides the {@link #suspendedGroups}. */
+    public JvmEnvironment(String nodeName, Path dataDirectory, Map<String, List<?>> suspendedGroups) {
+        this(nodeName, dataDirectory, true);
+        this.suspendedGroups = suspendedGroups;
     }
 
     /** Creates an environment for a node that can crash without its JVM, as in a test. */
@@ -108,6 +115,11 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
     @Override
     public TaskExecutor pool(String name, int threads) {
         return new WorkerPool(name, threads, check -> after(WorkerPool.STALL_NANOS, check));
+    }
+
+    @Override
+    public Map<String, List<?>> suspendedGroups() {
+        return suspendedGroups;
     }
 
     @Override

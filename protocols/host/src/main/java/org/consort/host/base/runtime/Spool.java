@@ -48,6 +48,34 @@ public final class Spool extends OutputStream {
         this.fallbackBytes = fallbackBytes;
     }
 
+    /** Continues with the content of a spool that was {@linkplain #detach detached}, for reading only. */
+    public static Spool attach(DataDirectory directory, List<?> parts) {
+        Spool spool = new Spool(directory);
+        spool.flushed = (Long) parts.get(0);
+        spool.open = (byte[]) parts.get(1);
+        spool.used = spool.open.length;
+        for (Object part : parts.subList(2, parts.size())) {
+            if (part instanceof FileChannel channel) {
+                spool.file = channel;
+            } else {
+                spool.pieces.add((byte[]) part);
+            }
+        }
+        return spool;
+    }
+
+    /** Gives up the content without copying it. The result has only classes of the JDK, so it can outlive this class. */
+    public List<?> detach() {
+        List<Object> parts = new ArrayList<>(List.of(flushed, copy(open, 0, used)));
+        parts.addAll(pieces);
+        if (file != null) {
+            parts.add(file);
+        }
+        file = null;
+        discard();
+        return parts;
+    }
+
     /** How many bytes were written. */
     public long length() {
         return flushed + used;

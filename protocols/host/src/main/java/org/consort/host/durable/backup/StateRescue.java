@@ -59,7 +59,14 @@ public final class StateRescue {
         return !pending.isEmpty();
     }
 
-    /** The node has left the group, so no failed write is tried again. */
+    /** Hands over the copies that it has failed to save, and does not try them again. Transfer executor. */
+    public Set<LocalSnapshot> takePending() {
+        Set<LocalSnapshot> taken = Set.copyOf(pending);
+        pending.clear();
+        return taken;
+    }
+
+    /** The node has left the group for good, so no failed write is tried again. */
     public void giveUp() {
         if (isPending()) {
             LOG.error("CONSORT-H423 group={} this node leaves before it could write a rescue file", group);
@@ -118,7 +125,11 @@ public final class StateRescue {
             host.status()
                     .rescueFails(Optional.of("this node holds state that the group may lack, and can't save it: "
                             + e.getMessage() + ". Free some space, and don't stop the node"));
-            later(() -> writeRetained(copy));
+            later(() -> {
+                if (pending.contains(copy)) {
+                    writeRetained(copy);
+                }
+            });
             return;
         }
         copy.close();

@@ -53,11 +53,10 @@ final class LogReader {
             }
             disk.ifPresent(context::useDisk);
             context.notes().hasBackup(storage.disk().names().contains(LogFiles.BACKUP));
-            Runnable adopt = retained.readFile();
             context.execute(() -> {
-                adopt.run();
-                if (context.notes().hasBackup() || found.isPresent()) {
-                    retained.abandonFile();
+                if (retained.wasSuspended() && (context.notes().hasBackup() || found.isPresent())) {
+                    // These take precedence.
+                    retained.abandon();
                 }
                 then.accept(found);
             });

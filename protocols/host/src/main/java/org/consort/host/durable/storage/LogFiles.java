@@ -20,9 +20,6 @@ public final class LogFiles {
     /** The backup from which a node without a log founds its group. */
     public static final String BACKUP = "backup";
 
-    /** The state of a group in memory, from when its node is suspended until it is a member again. */
-    public static final String RETAINED = "retained";
-
     /** An empty file that is there if the group was forced to continue with another node's log. */
     public static final String ABANDONED = "abandoned";
 

@@ -59,11 +59,7 @@ public final class SnapshotFile {
      * @return its length in bytes
      */
     public long write(Content content) throws IOException {
-        return write(disk, name.unfinished(), content);
-    }
-
-    /** Writes and syncs a file in this format, and returns its length in bytes. Deletes it if that fails. */
-    public static long write(Disk disk, String file, Content content) throws IOException {
+        String file = name.unfinished();
         disk.delete(file);
         try (Disk.Appender appender = disk.create(file)) {
             Out out = new Out(appender);

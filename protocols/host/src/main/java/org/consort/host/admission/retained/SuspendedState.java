@@ -1,0 +1,83 @@
+package org.consort.host.admission.retained;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.consort.host.kernel.context.GroupContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a suspended node leaves to the next one, in {@link org.consort.host.base.runtime.Environment#suspendedGroups}. It ends with the process, like
+ * any state in memory. The host's classes may be replaced meanwhile, so it waits in lists and arrays.
+ *
+ * @param retained the copy that the node may continue with
+ * @param notes what {@link RetainedState} knows about that copy
+ * @param unsaved the copies that still need rescue files. The retained one may be among them
+ */
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+record SuspendedState(Optional<LocalSnapshot> retained, byte[] notes, Set<LocalSnapshot> unsaved) {
+    private static final Logger LOG = LoggerFactory.getLogger(SuspendedState.class);
+    private static final int FORMAT = 1;
+
+    /** Transfer executor. */
+    void put(GroupContext host) {
+        String group = host.requestedSettings().name();
+        Set<LocalSnapshot> all = new LinkedHashSet<>(unsaved);
+        retained.ifPresent(all::add);
+        List<List<?>> copies = new ArrayList<>();
+        for (LocalSnapshot copy : all) {
+            try {
+                copies.add(List.of(copy.detach(), retained.equals(Optional.of(copy)), unsaved.contains(copy)));
+                LOG.info(
+                        "group={} retained=suspended index={}",
+                        group,
+                        copy.head().lastIndex());
+            } catch (IOException | RuntimeException e) {
+                LOG.error("CONSORT-H305 group={} this node can't retain the group's state", group, e);
+            }
+        }
+        if (!copies.isEmpty()) {
+            host.environment().suspendedGroups().put(group, List.of(FORMAT, notes, copies));
+        }
+    }
+
+    static Optional<SuspendedState> take(GroupContext host) {
+        String group = host.requestedSettings().name();
+        Optional<SuspendedState> found = Optional.ofNullable(
+                        host.environment().suspendedGroups().get(group))
+                .map(parts -> read(parts, host));
+        host.environment().suspendedGroups().remove(group);
+        return found;
+    }
+
+    private static SuspendedState read(List<?> parts, GroupContext host) {
+        try {
+            if (!parts.get(0).equals(FORMAT)) {
+                throw new IOException("it has format " + parts.get(0));
+            }
+            Optional<LocalSnapshot> retained = Optional.empty();
+            Set<LocalSnapshot> unsaved = new LinkedHashSet<>();
+            for (Object each : (List<?>) parts.get(2)) {
+                List<?> fields = (List<?>) each;
+                LocalSnapshot copy = LocalSnapshot.attach(
+                        (List<?>) fields.get(0),
+                        host.executors().transfer(),
+                        host.environment().dataDirectory());
+                retained = (Boolean) fields.get(1) ? Optional.of(copy) : retained;
+                if ((Boolean) fields.get(2)) {
+                    unsaved.add(copy);
+                }
+            }
+            return new SuspendedState(retained, (byte[]) parts.get(1), unsaved);
+        } catch (IOException | RuntimeException e) {
+            throw new IllegalStateException(
+                    "this version of the host can't read the state that the previous one had in memory (" + e
+                            + "). Install that version again, or restart the process to continue without the state",
+                    e);
+        }
+    }
+}
