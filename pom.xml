@@ -34,6 +34,7 @@
     <module>itests/certificates</module>
     <module>itests/processes</module>
     <module>protocols/host</module>
+    <module>distribution/container/node</module>
     <module>itests/testkit</module>
     <module>protocols/ring</module>
     <module>protocols/quorum</module>
@@ -141,6 +142,11 @@
       <dependency>
         <groupId>org.consort</groupId>
         <artifactId>consort-host</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
+        <artifactId>consort-node</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -18,31 +18,6 @@
       <artifactId>consort-api</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.osgi</groupId>
-      <artifactId>org.osgi.service.component.annotations</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.osgi</groupId>
-      <artifactId>org.osgi.annotation.bundle</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.osgi</groupId>
-      <artifactId>org.osgi.service.metatype</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.osgi</groupId>
-      <artifactId>osgi.core</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.osgi</groupId>
-      <artifactId>org.osgi.service.cm</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
@@ -72,9 +47,10 @@
           <bnd combine.self="override"><![CDATA[
 -noextraheaders: true
 -reproducible: true
-Import-Package: !org.jspecify.*, com.sun.management;resolution:=optional, jdk.jfr;resolution:=optional, org.osgi.service.metatype;resolution:=optional, *
-DynamicImport-Package: org.osgi.service.metatype;version="[1.4,2)"
-Provide-Capability: osgi.service;objectClass:List<String>="org.consort.Group,org.consort.Node";effective:=active
+Import-Package: !org.jspecify.*, com.sun.management;resolution:=optional, jdk.jfr;resolution:=optional, *
+# Not an API: only consort-node imports them.
+-exportcontents: org.consort.host;org.consort.host.base.runtime;org.consort.host.kernel.modules;x-friends:=consort-node;-noimport:=true
+-fixupmessages: "private references";restrict:=warning
 ]]></bnd>
         </configuration>
       </plugin>

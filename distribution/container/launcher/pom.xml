@@ -35,6 +35,12 @@
       <artifactId>consort-host</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- It reads the configuration of a group as a node does. -->
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-node</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.apache.felix</groupId>
       <artifactId>org.apache.felix.framework</artifactId>

@@ -51,7 +51,7 @@
       <excludes>
         <exclude>org.consort:consort-launcher</exclude>
         <exclude>org.consort:consort-demo</exclude>
-        <exclude>org.consort:consort-host</exclude>
+        <exclude>org.consort:consort-node</exclude>
         <exclude>org.consort:consort-commands</exclude>
         <exclude>org.consort:consort-shell</exclude>
         <exclude>org.consort:consort-http</exclude>
@@ -63,12 +63,12 @@
         <exclude>org.consort:consort-webconsole</exclude>
       </excludes>
     </dependencySet>
-    <!-- After all modules that groups need, because configurations from the last run are available as soon as the host starts. -->
+    <!-- After all modules that groups need, because configurations from the last run are available as soon as the node starts. -->
     <dependencySet>
       <outputDirectory>bundles/4</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
-        <include>org.consort:consort-host</include>
+        <include>org.consort:consort-node</include>
       </includes>
     </dependencySet>
     <!-- Before File Install, so that this bundle handles the files that are in deploy/ at the start. -->

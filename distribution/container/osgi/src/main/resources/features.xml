@@ -13,6 +13,7 @@
     <bundle>mvn:io.netty/netty-transport-classes-epoll/${netty.version}</bundle>
     <bundle>mvn:io.netty/netty-transport-native-epoll/${netty.version}/jar/linux-x86_64</bundle>
     <bundle>mvn:org.consort/consort-api/${project.version}</bundle>
+    <bundle>mvn:org.consort/consort-host/${project.version}</bundle>
     <bundle>mvn:org.consort/consort-ring/${project.version}</bundle>
     <bundle>mvn:org.consort/consort-quorum/${project.version}</bundle>
     <bundle>mvn:org.consort/consort-links/${project.version}</bundle>
@@ -27,7 +28,7 @@
     <bundle>mvn:org.consort/consort-services/${project.version}</bundle>
     <bundle>mvn:org.consort/consort-objects/${project.version}</bundle>
     <!-- It starts after the modules that its groups need, and stops before them. -->
-    <bundle start-level="81">mvn:org.consort/consort-host/${project.version}</bundle>
+    <bundle start-level="81">mvn:org.consort/consort-node/${project.version}</bundle>
   </feature>
 
   <feature name="consort-aeron" version="${project.version}" description="The UDP transport">

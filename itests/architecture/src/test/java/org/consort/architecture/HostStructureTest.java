@@ -53,8 +53,7 @@ class HostStructureTest {
                     ".change.stack",
                     ".change.update",
                     ".member",
-                    "",
-                    ".osgi")
+                    "")
             .map(HOST::concat)
             .toList();
 

@@ -25,6 +25,7 @@ class LogCodesTest {
         Set<String> said = new TreeSet<>();
         List<String> bare = new ArrayList<>();
         for (Module module : Repository.modules(module -> module.path().equals(Module.HOST)
+                || module.path().equals(Module.NODE)
                 || module.path().equals(Module.OBJECTS)
                 || module.path().equals("abstractions/services")
                 || module.path().startsWith("transports/"))) {

@@ -26,6 +26,9 @@ record Module(String path, Path folder) {
     static final String API = "api";
     static final String HOST = "protocols/host";
 
+    /** Runs the host in an OSGi container. */
+    static final String NODE = "distribution/container/node";
+
     /** A client of the API, not a model: it has threads and clocks, and applications compile against it (ADR 50). */
     static final String OBJECTS = "abstractions/objects";
 
@@ -72,8 +75,8 @@ record Module(String path, Path folder) {
         if ((other.path.equals(COMMANDS) || other.path.equals(MONITORING)) && path.startsWith("distribution/")) {
             return true;
         }
-        if (path.equals(TESTKIT) || path.equals(LAUNCHER)) {
-            return other.path.equals(HOST);
+        if (path.equals(TESTKIT) || path.equals(NODE) || path.equals(LAUNCHER)) {
+            return other.path.equals(HOST) || other.path.equals(NODE) && path.equals(LAUNCHER);
         }
         return path.startsWith("itests/");
     }

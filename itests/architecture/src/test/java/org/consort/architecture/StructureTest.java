@@ -136,8 +136,9 @@ class StructureTest {
 
     @Test
     void implementations_export_no_package() {
-        List<Module> implementations =
-                Repository.modules(module -> module.isImplementation() && !module.isSharedBundle());
+        List<Module> implementations = Repository.modules(module -> module.isImplementation()
+                && !module.isSharedBundle()
+                && !module.path().equals(Module.HOST));
 
         assertFalse(implementations.isEmpty(), "no implementation found");
         for (Module module : implementations) {
@@ -145,6 +146,24 @@ class StructureTest {
             assertTrue(headers.getValue("Bundle-SymbolicName") != null, module + " is no bundle");
             assertEquals(null, headers.getValue("Export-Package"), module + " exports a package");
         }
+    }
+
+    @Test
+    void the_host_knows_neither_osgi_nor_a_model_and_exports_only_what_the_node_needs() {
+        Module host =
+                Repository.modules(module -> module.path().equals(Module.HOST)).get(0);
+        Module node =
+                Repository.modules(module -> module.path().equals(Module.NODE)).get(0);
+        String imports = host.manifest().getMainAttributes().getValue("Import-Package");
+
+        assertFalse(imports.contains("osgi"), imports);
+        assertEquals(
+                List.of(),
+                packages(host, "Import-Package").stream()
+                        .filter(name ->
+                                !name.matches("org\\.consort(\\.internal|\\.spi|\\.spi\\.(model|protocol|transport))?"))
+                        .toList());
+        assertTrue(packages(node, "Import-Package").containsAll(packages(host, "Export-Package")));
     }
 
     @Test

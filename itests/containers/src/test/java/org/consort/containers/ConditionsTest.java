@@ -41,7 +41,7 @@ class ConditionsTest extends ContainerFixture {
         expect("b stop", "a start");
 
         b.bundle("consort-objects").start();
-        a.bundle("consort-host").stop();
+        a.bundle("consort-node").stop();
         expect("a stop", "b start");
         assertEquals(List.of(), List.copyOf(events));
     }

@@ -62,7 +62,7 @@ class ServicesTest extends ContainerFixture {
         awaitProblem(first, "continues with its previous settings");
         assertEquals(member, first.ask("self"));
 
-        first.bundle("consort-host").update();
+        first.bundle("consort-node").update();
         first.awaitService("org.consort.Node", "(name=renamed)");
         first.awaitMembers(2);
     }

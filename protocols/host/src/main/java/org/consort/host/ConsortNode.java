@@ -1,5 +1,6 @@
 package org.consort.host;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.consort.Group;
@@ -294,6 +296,23 @@ public final class ConsortNode implements Node {
             return hosted.models().apis();
         }
         throw new IllegalArgumentException("group " + group.name() + " does not run in this host");
+    }
+
+    /**
+     * What a container needs to end one user of a group, such as a bundle.
+     *
+     * @param callbacks runs tasks in order with the calls of the group's listeners
+     * @param leaveGrace the setting {@code leave.grace.ms}
+     */
+    public record GroupRuntime(Environment environment, Executor callbacks, Duration leaveGrace) {}
+
+    /** The runtime of a group that runs in this host. */
+    public static GroupRuntime runtime(Group group) {
+        GroupContext context = ((HostedGroup) group).context();
+        return new GroupRuntime(
+                context.environment(),
+                context.executors().callbacks()::execute,
+                Duration.ofNanos(context.settings().timing().leaveGraceNanos()));
     }
 
     /** If this node has left the group because its log or backup has a model that is not installed, the name of that model. */

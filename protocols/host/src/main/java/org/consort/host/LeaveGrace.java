@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The first phase of a graceful leave, in which the application ends its work. See {@link org.consort.Group#delayLeave}. Thread-safe. */
-final class LeaveGrace {
+public final class LeaveGrace {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaveGrace.class);
 
@@ -39,14 +39,20 @@ final class LeaveGrace {
                         limit.toMillis()));
     }
 
-    LeaveGrace(String refusal, Environment environment, Duration limit, Runnable onTimeout) {
+    /**
+     * Creates the phase of a user that ends while its node stays.
+     *
+     * @param refusal the message for work that starts too late
+     */
+    public LeaveGrace(String refusal, Environment environment, Duration limit, Runnable onTimeout) {
         this.refusal = refusal;
         this.onTimeout = onTimeout;
         this.environment = environment;
         this.limit = limit;
     }
 
-    Registration delay(Consumer<Duration> onLeave) {
+    /** See {@link org.consort.Group#delayLeave}. */
+    public Registration delay(Consumer<Duration> onLeave) {
         Object key = new Object();
         Registration registration = () -> {
             delays.remove(key);
@@ -62,7 +68,7 @@ final class LeaveGrace {
     }
 
     /** Begins the phase, unless it has begun. The future completes at its end. */
-    CompletableFuture<Void> begin() {
+    public CompletableFuture<Void> begin() {
         if (hasBegun.compareAndSet(false, true)) {
             delays.values().forEach(this::call);
             endIfIdle();

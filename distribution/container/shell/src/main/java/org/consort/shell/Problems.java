@@ -44,7 +44,7 @@ public final class Problems {
     private static final String GROUP_PID = "org.consort.group";
     private static final String NODE_PID = "org.consort.node";
     private static final String CONDITION = "osgi.ds.satisfying.condition.target";
-    private static final String NODE_COMPONENT = "org.consort.host.osgi.NodeComponent";
+    private static final String NODE_COMPONENT = "org.consort.node.NodeComponent";
 
     /** Factory PIDs, which may have several configurations. */
     private static final Pattern MANY = Pattern.compile("org\\.consort\\.(group|scheduler|transport\\.\\w+)");

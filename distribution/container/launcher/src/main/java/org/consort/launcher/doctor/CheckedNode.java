@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.consort.host.osgi.GroupConfiguration;
 import org.consort.launcher.client.EtcFolder;
+import org.consort.node.GroupConfiguration;
 import org.consort.spi.Settings;
 
 /**

@@ -16,10 +16,10 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 import org.consort.GroupSettings;
 import org.consort.host.JvmNodeFactory;
-import org.consort.host.osgi.GroupConfiguration;
 import org.consort.internal.PrivateFile;
 import org.consort.launcher.client.EtcFolder;
 import org.consort.launcher.client.TextFile;
+import org.consort.node.GroupConfiguration;
 import org.xml.sax.SAXException;
 
 /** The checks that need only the files of a home. */

@@ -1,4 +1,4 @@
-package org.consort.host.osgi;
+package org.consort.node;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -8,7 +8,6 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.consort.Group;
 import org.consort.host.ConsortNode;
-import org.consort.host.GroupClient;
 import org.consort.internal.osgi.ExtenderFactory;
 import org.consort.spi.Blocking;
 import org.consort.spi.ThreadRole;

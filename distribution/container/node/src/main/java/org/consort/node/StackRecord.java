@@ -1,9 +1,9 @@
-package org.consort.host.osgi;
+package org.consort.node;
 
-import static org.consort.host.osgi.GroupConfiguration.DEFAULT_STACK;
-import static org.consort.host.osgi.GroupConfiguration.namedSeeds;
-import static org.consort.host.osgi.GroupConfiguration.seeds;
-import static org.consort.host.osgi.GroupConfiguration.value;
+import static org.consort.node.GroupConfiguration.DEFAULT_STACK;
+import static org.consort.node.GroupConfiguration.namedSeeds;
+import static org.consort.node.GroupConfiguration.seeds;
+import static org.consort.node.GroupConfiguration.value;
 
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package org.consort.host;
+package org.consort.node;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -19,6 +19,8 @@ import org.consort.Messenger;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.Registration;
+import org.consort.host.ConsortNode;
+import org.consort.host.LeaveGrace;
 import org.consort.host.base.runtime.Listeners;
 import org.consort.spi.ClientScope;
 import org.consort.spi.ValueFuture;
@@ -38,7 +40,8 @@ public final class GroupClient {
     private static final Set<String> WAITING =
             Set.of("lock", "acquirePermit", "acquireTurn", "transact", "awaitBarrier", "join");
 
-    private final HostedGroup hosted;
+    private final Group hosted;
+    private final ConsortNode.GroupRuntime runtime;
     private final Group facade;
     private final LeaveGrace grace;
     private final ClientHolds holds;
@@ -51,15 +54,16 @@ public final class GroupClient {
      * @param owner names the client in messages
      */
     public GroupClient(Group group, String owner) {
-        this.hosted = (HostedGroup) group;
-        this.holds = new ClientHolds(group, hosted.context().environment());
+        this.hosted = group;
+        this.runtime = ConsortNode.runtime(group);
+        this.holds = new ClientHolds(group, runtime.environment());
         this.refusal = new Outcome.NotExecuted<>(
                 Outcome.Reason.NOT_A_MEMBER,
                 owner + " has stopped, or has released the services of group '" + group.name() + "'");
-        Duration limit = Duration.ofNanos(hosted.context().settings().timing().leaveGraceNanos());
+        Duration limit = runtime.leaveGrace();
         this.grace = new LeaveGrace(
                 refusal.detail(),
-                hosted.context().environment(),
+                runtime.environment(),
                 limit,
                 () -> LOG.warn(
                         "CONSORT-H720 group={} {} still leads or holds locks after leave.grace.ms={}, and loses them now",
@@ -108,9 +112,7 @@ public final class GroupClient {
         Registration registration = hosted.listen(listener);
         return both(registration, holds.atEnd(() -> {
             registration.close();
-            hosted.context()
-                    .executors()
-                    .callbacks()
+            runtime.callbacks()
                     .execute(() -> Listeners.call(listener, same -> same.onState(Group.State.LEFT, refusal.detail())));
         }));
     }

@@ -1,4 +1,4 @@
-package org.consort.host.osgi;
+package org.consort.node;
 
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 @Capability(
         namespace = "osgi.service",
         effective = "active",
-        attribute = "objectClass:List<String>=\"org.consort.host.osgi.NodeConfiguration$Accepted\"")
+        attribute = "objectClass:List<String>=\"org.consort.node.NodeConfiguration$Accepted\"")
 public final class NodeConfiguration {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeConfiguration.class);

@@ -1,4 +1,4 @@
-package org.consort.host.osgi;
+package org.consort.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

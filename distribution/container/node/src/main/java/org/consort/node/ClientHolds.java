@@ -1,4 +1,4 @@
-package org.consort.host;
+package org.consort.node;
 
 import java.lang.ref.WeakReference;
 import java.util.List;

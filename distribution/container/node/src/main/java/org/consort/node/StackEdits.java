@@ -1,4 +1,4 @@
-package org.consort.host.osgi;
+package org.consort.node;
 
 import java.io.IOException;
 import java.nio.file.Path;

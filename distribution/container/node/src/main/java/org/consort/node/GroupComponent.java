@@ -1,4 +1,4 @@
-package org.consort.host.osgi;
+package org.consort.node;
 
 import java.util.Map;
 import org.osgi.framework.BundleContext;
