@@ -3,6 +3,8 @@ package org.consort.containers;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.StandardOpenOption;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +25,22 @@ class RefreshTest extends ContainerFixture {
     void a_sole_member_keeps_its_data_when_all_of_consort_is_refreshed() throws Exception {
         start("a");
         refresh("consort-api");
+    }
+
+    @Test
+    @Tag("full")
+    void a_sole_member_applies_an_edit_and_keeps_its_data() throws Exception {
+        start("a");
+        EmbeddedContainer member = members.get(0);
+        member.shell("consort:db put stock chairs twelve");
+
+        Files.writeString(
+                homes.get(0).folder().resolve("etc/org.consort.group-test.cfg"),
+                "\nsuspicion.timeout.ms = 9000\n",
+                StandardOpenOption.APPEND);
+
+        Await.until("the edit", () -> member.ask("status").toString().contains("PT9S"), member::log);
+        member.awaitOutput("consort:db get stock chairs", "twelve");
     }
 
     @ParameterizedTest

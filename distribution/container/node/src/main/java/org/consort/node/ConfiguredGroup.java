@@ -78,8 +78,12 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     /** Some tools delete a file before they write it. So a group with state waits a while for its next configuration. */
     void deleted() {
         orphanUntilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(ORPHAN_SECONDS);
-        joined().filter(NodeComponent::holdsState)
-                .ifPresentOrElse(group -> node.orphans.put(group.name(), this), this::drop);
+        if (joined().filter(NodeComponent::holdsState).isPresent()
+                || inEffect.isPresent() && node.suspendedGroups.containsKey(name())) {
+            node.orphans.put(name(), this);
+        } else {
+            drop();
+        }
         retry();
     }
 
@@ -179,7 +183,7 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         applied = Optional.of(wanted.configured());
     }
 
-    /** Even if the rest has to wait: a node with the last copy must meet the others first, which may have moved. */
+    /** Even if the rest has to wait for the others, which may have moved. */
     private void changeSeeds(Group group, StackRecord wanted) {
         List<String> next = GroupConfiguration.namedSeeds(wanted.current());
         if (!next.equals(seeds)) {
@@ -190,18 +194,11 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     }
 
     private void rejoin(Group group, StackRecord next) {
-        // Also before the permit: a blocked member asks for none, and may be active a moment later.
-        boolean hadLastCopy = ConsortNode.hasLastCopy(group);
-        if (!hadLastCopy
-                && group.state() == Group.State.ACTIVE
+        if (group.state() == Group.State.ACTIVE
                 && group.view().size() > 1
                 && !Blocking.join(
                         RejoinPermit.request(group).completeOnTimeout(false, REPLACE_SECONDS, TimeUnit.SECONDS))) {
             throw new PostponedException("this node's turn to rejoin the group");
-        }
-        if (hadLastCopy || ConsortNode.hasLastCopy(group)) {
-            throw new PostponedException("another member: this node has to rejoin the group, but it may have the only"
-                    + " copy of its state. To apply the change now, and lose that state, restart the container");
         }
         leave("to rejoin with its new configuration");
         inEffect = Optional.of(next);
