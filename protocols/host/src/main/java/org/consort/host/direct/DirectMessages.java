@@ -103,7 +103,7 @@ public final class DirectMessages implements MembershipListener {
     // ---- the membership
 
     @Override
-    public void joined(View view, Arrival how) {
+    public void joined(View view) {
         enter(view);
     }
 

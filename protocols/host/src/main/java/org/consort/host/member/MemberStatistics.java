@@ -169,7 +169,7 @@ final class MemberStatistics implements MembershipListener {
     }
 
     @Override
-    public void joined(View view, Arrival how) {
+    public void joined(View view) {
         context.memory().follow(view, state.voters().ids());
     }
 

@@ -46,7 +46,7 @@ final class StatusReporter implements MembershipListener {
     }
 
     @Override
-    public void joined(View view, Arrival how) {
+    public void joined(View view) {
         context.notes().wasWith(List.of());
         context.status().voters(state.voters().ids());
         context.status().leader(state.protocol().leader(view));

@@ -103,7 +103,7 @@ public final class LogRetention implements MembershipListener {
     }
 
     @Override
-    public void joined(View view, Arrival how) {
+    public void joined(View view) {
         joinedIndex = view.index();
         restart();
         addMembers(view);

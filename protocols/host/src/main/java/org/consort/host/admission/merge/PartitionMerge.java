@@ -74,7 +74,7 @@ public final class PartitionMerge implements MembershipListener {
     }
 
     @Override
-    public void joined(View view, Arrival how) {
+    public void joined(View view) {
         retained.drop(view, state.lineage());
     }
 

@@ -335,7 +335,7 @@ public final class CrashReports implements MembershipListener {
     }
 
     @Override
-    public void joined(View view, Arrival how) {
+    public void joined(View view) {
         entered(view);
     }
 

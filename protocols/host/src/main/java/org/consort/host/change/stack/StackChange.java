@@ -225,7 +225,7 @@ public final class StackChange implements MembershipListener {
     }
 
     @Override
-    public void joined(View view, Arrival how) {
+    public void joined(View view) {
         viewChanged(view);
     }
 

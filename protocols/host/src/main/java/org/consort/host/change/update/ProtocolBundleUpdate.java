@@ -123,7 +123,7 @@ public final class ProtocolBundleUpdate implements MembershipListener {
     }
 
     @Override
-    public void joined(View view, Arrival how) {
+    public void joined(View view) {
         reportStandIn();
     }
 

@@ -48,7 +48,7 @@ public final class RollingUpgrade implements MembershipListener {
     }
 
     @Override
-    public void joined(View view, Arrival how) {
+    public void joined(View view) {
         models.followLevels();
         installed = state.machines().versions();
         publish();

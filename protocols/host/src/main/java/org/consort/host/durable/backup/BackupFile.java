@@ -55,25 +55,19 @@ public final class BackupFile {
                 },
                 BUFFER_BYTES);
         out.write(MAGIC);
-        writePart(out, part -> part.write(group.getBytes(StandardCharsets.UTF_8)));
-        writePart(out, snapshot);
+        StreamFraming.write(out, group.getBytes(StandardCharsets.UTF_8));
+        OutputStream part = StreamFraming.to(out);
+        snapshot.writeTo(part);
+        part.close();
         for (UndeliveredTail.Entry entry : tail) {
-            writePart(
-                    out,
-                    part -> part.write(TailCodec.write(new ByteWriter(), entry).toBytes()));
+            StreamFraming.write(out, TailCodec.write(new ByteWriter(), entry).toBytes());
         }
-        writePart(out, part -> {});
+        StreamFraming.write(out, new byte[0]);
         out.flush();
         out.write(new byte[Math.floorMod(-length.get(), SECTOR_BYTES)]);
         out.flush();
         to.write(digest.digest());
         to.flush();
-    }
-
-    private static void writePart(OutputStream out, SnapshotFile.Content content) throws IOException {
-        OutputStream part = StreamFraming.to(out);
-        content.writeTo(part);
-        part.close();
     }
 
     /**

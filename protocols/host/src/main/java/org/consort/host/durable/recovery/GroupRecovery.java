@@ -28,7 +28,6 @@ import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.ForceAdvice;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.context.MembershipListener;
-import org.consort.host.kernel.context.MembershipListener.Arrival;
 import org.consort.host.kernel.context.Phase;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.membership.Membership;
@@ -443,7 +442,7 @@ public final class GroupRecovery implements MembershipListener {
     }
 
     @Override
-    public void joined(View view, Arrival how) {
+    public void joined(View view) {
         readOverdue.clear();
         replicas.freeze(false);
         context.notes().distrust(false);

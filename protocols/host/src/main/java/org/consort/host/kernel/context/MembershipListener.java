@@ -9,18 +9,6 @@ import org.consort.View;
  */
 public interface MembershipListener {
 
-    /** How a member came into its first view. */
-    enum Arrival {
-        /** It founded the group. */
-        FOUNDED,
-        /** A member admitted it. */
-        ADMITTED,
-        /** It has restarted from its log on disk. */
-        RECOVERED,
-        /** It continues alone with the state that an earlier incarnation had retained. */
-        RETAINED
-    }
-
     /** Why another epoch began. */
     enum Cause {
         /** The members voted for a stack on the same network path. */
@@ -35,7 +23,7 @@ public interface MembershipListener {
     default void caughtUp() {}
 
     /** This member is in its first view, and its protocol has started. */
-    default void joined(View view, Arrival how) {}
+    default void joined(View view) {}
 
     /**
      * The protocol has installed another view.

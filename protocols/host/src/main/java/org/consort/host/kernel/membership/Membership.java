@@ -12,7 +12,6 @@ import org.consort.host.base.network.EarlyFrames;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.context.MembershipListener;
-import org.consort.host.kernel.context.MembershipListener.Arrival;
 import org.consort.host.kernel.context.MembershipListener.Cause;
 import org.consort.host.kernel.context.Phase;
 import org.consort.host.kernel.epochs.Epochs;
@@ -94,7 +93,7 @@ public final class Membership {
         applier.lineage().found(view);
         applier.levels().found(applier.models().versions());
         applier.begin(view, index);
-        start(view, 1, Arrival.FOUNDED);
+        start(view, 1, false);
     }
 
     /** Returns true once a joiner is known to be able to run the group's protocol. After a failure it tells the user why, and tries again later. */
@@ -130,7 +129,7 @@ public final class Membership {
      */
     public void join(View view, EarlyFrames early) {
         applier.install(view);
-        start(view, state.epoch(), Arrival.ADMITTED);
+        start(view, state.epoch(), true);
         early.replay(driver::frame);
     }
 
@@ -153,7 +152,7 @@ public final class Membership {
     /** The protocol that was resumed from this node's log has installed a view with this node. */
     public void enter(View view) {
         applier.install(view);
-        start(view, state.epoch(), Arrival.RECOVERED);
+        start(view, state.epoch(), false);
     }
 
     /**
@@ -187,24 +186,24 @@ public final class Membership {
                     facts);
         }
         applier.install(view);
-        start(view, state.epoch() + 1, Arrival.RETAINED);
+        start(view, state.epoch() + 1, false);
     }
 
-    private void start(View view, long epoch, Arrival how) {
+    private void start(View view, long epoch, boolean isAdmitted) {
         context.enter(Phase.SERVING);
         peers.enter(view, context.now());
         peers.all().forEach(Peer::resetReported);
         if (!state.hasProtocol()) {
             epochs.begin(
                     state.stack(),
-                    new EpochStart(epoch, view, view.index() + 1, List.of(), how == Arrival.ADMITTED, epochs.voters()),
+                    new EpochStart(epoch, view, view.index() + 1, List.of(), isAdmitted, epochs.voters()),
                     context.now());
         }
         submissions.open();
         LOG.info("group={} view={} members={} state=active", context.name(), view.number(), view.members());
 
         for (MembershipListener listener : listeners) {
-            listener.joined(view, how);
+            listener.joined(view);
         }
     }
 
@@ -279,7 +278,7 @@ public final class Membership {
         state.forceStack(stack);
         applier.install(view);
         if (context.isJoining()) {
-            start(view, state.epoch() + 1, Arrival.RECOVERED);
+            start(view, state.epoch() + 1, false);
             return;
         }
         peers.enter(view, context.now());

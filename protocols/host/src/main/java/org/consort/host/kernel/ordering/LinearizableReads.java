@@ -112,7 +112,7 @@ public final class LinearizableReads implements MembershipListener {
     }
 
     @Override
-    public void joined(View view, Arrival how) {
+    public void joined(View view) {
         open();
     }
 
