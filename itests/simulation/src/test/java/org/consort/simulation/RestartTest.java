@@ -26,6 +26,7 @@ import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -371,6 +372,25 @@ class RestartTest {
                         process -> assertTrue(
                                 scenario.forced.toString().contains("its disk is failing"), scenario.forced::toString))
                 .servesWithin("a", 4_000)
+                .run();
+    }
+
+    /** The others get the question, but their offers are lost. */
+    @ParameterizedTest
+    @EnumSource(Force.class)
+    void a_force_at_a_node_that_hears_nobody_does_not_stop_the_majority(Force how) {
+        DurableScenario scenario = new DurableScenario(2, 3).withLoadEvery(100).kill("c");
+        scenario.then(new Fault.PortFiltered("c", 12_000), 1)
+                .start("c")
+                .pause(4_000)
+                .check("c", process -> assertFalse(process.group().stateDetail().contains("--force")))
+                .then(new Fault.Force("c", DURABLE, how))
+                .check(
+                        "c",
+                        process -> assertEquals(
+                                how != Force.IF_BLOCKED, scenario.forced.get(0).isDone()))
+                .serves("a")
+                .serves("b")
                 .run();
     }
 

@@ -77,7 +77,10 @@ final class StallReport {
         }
         String cause =
                 context.durable().isTermStable() ? ", or it is out of reach" : "; this node is waiting for its disk";
-        return leaderless ? "no leader has been elected yet" + cause : "";
+        if (!leaderless) {
+            return "";
+        }
+        return "no leader has been elected yet" + cause + (missing().isEmpty() ? "" : "; missing: " + missing());
     }
 
     private String ofDisk(String other) {

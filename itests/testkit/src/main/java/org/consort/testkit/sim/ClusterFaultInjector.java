@@ -235,6 +235,9 @@ final class ClusterFaultInjector {
             }
         } else if (fault instanceof Fault.Firewall f) {
             firewall(f);
+        } else if (fault instanceof Fault.PortFiltered f) {
+            network.filtered().add(f.who());
+            later(f.millis(), () -> network.filtered().remove(f.who()));
         } else if (fault instanceof Fault.Throttle f) {
             network.throttle(f.who(), f.bytesPerSecond());
             later(f.millis(), () -> network.throttle(f.who(), Long.MAX_VALUE));

@@ -40,6 +40,9 @@ public sealed interface Fault {
     /** A firewall resets all connections from and to a node, so that each side finds the other's ports closed. Bare machines ignore it. */
     record Firewall(String who, long millis) implements Fault {}
 
+    /** A firewall drops new connections to a node, which can still connect to the others. Bare machines ignore it. */
+    record PortFiltered(String who, long millis) implements Fault {}
+
     /** Each link to a node has this bandwidth. Bare machines ignore it. */
     record Throttle(String who, long bytesPerSecond, long millis) implements Fault {}
 

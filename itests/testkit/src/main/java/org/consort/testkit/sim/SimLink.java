@@ -148,7 +148,9 @@ final class SimLink {
         if (attempt != attempts || !wanted) {
             return;
         }
-        if (network.isCut(from.id(), to.id()) || network.isCut(to.id(), from.id())) {
+        if (network.isCut(from.id(), to.id())
+                || network.isCut(to.id(), from.id())
+                || network.filtered().contains(to.id().name())) {
             redial(attempt);
             return;
         }

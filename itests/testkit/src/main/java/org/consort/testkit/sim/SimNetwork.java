@@ -27,6 +27,7 @@ final class SimNetwork {
     private final Map<Ends, SimLink> accepted = new HashMap<>();
     private final Map<Path, Integer> cuts = new LinkedHashMap<>();
     private final Set<String> firewalled = new HashSet<>();
+    private final Set<String> filtered = new HashSet<>();
     private final Map<String, Long> bandwidths = new HashMap<>();
     private final Set<FrameInFlight> frames = java.util.Collections.newSetFromMap(new java.util.IdentityHashMap<>());
 
@@ -131,6 +132,11 @@ final class SimNetwork {
         return firewalled;
     }
 
+    /** The nodes to which no new link comes up. */
+    Set<String> filtered() {
+        return filtered;
+    }
+
     /** Limits each link to a node; {@link Long#MAX_VALUE} ends the limit. */
     void throttle(String node, long bytesPerSecond) {
         bandwidths.put(node, bytesPerSecond);
@@ -151,6 +157,7 @@ final class SimNetwork {
 
     /** Undoes all cuts and restores the capacity of all links. */
     void healAll() {
+        filtered.clear();
         conditions = conditions.withoutSpikes();
         bandwidths.clear();
         for (Path path : new HashSet<>(cuts.keySet())) {

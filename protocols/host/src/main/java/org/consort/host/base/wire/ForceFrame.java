@@ -74,9 +74,23 @@ public sealed interface ForceFrame {
         }
     }
 
-    /** To the member with the longest log: end the epoch with what you hold, and continue. */
-    record Go(long token, long line, boolean evenIfOrdering, boolean isAutomatic, ProtocolStack stack)
+    /**
+     * To the member with the longest log: end the epoch with what you hold, and continue.
+     *
+     * @param compared names of the nodes whose offers were compared with that log. Only they give theirs up
+     */
+    record Go(
+            long token,
+            long line,
+            boolean evenIfOrdering,
+            boolean isAutomatic,
+            List<String> compared,
+            ProtocolStack stack)
             implements ForceFrame {
+        public Go {
+            compared = List.copyOf(compared);
+        }
+
         @Override
         public ByteWriter write(ByteWriter out) {
             out.putByte(3)
@@ -84,6 +98,7 @@ public sealed interface ForceFrame {
                     .putLong(line)
                     .putByte(evenIfOrdering ? 1 : 0)
                     .putByte(isAutomatic ? 1 : 0);
+            ViewCodec.texts(out, compared);
             return writeStack(out, stack);
         }
     }
@@ -129,7 +144,7 @@ public sealed interface ForceFrame {
                         in.getFlag(),
                         in.getFlag(),
                         in.getText());
-            case 3 -> new Go(token, in.getLong(), in.getFlag(), in.getFlag(), readStack(in));
+            case 3 -> new Go(token, in.getLong(), in.getFlag(), in.getFlag(), readNames(in), readStack(in));
             case 4 -> new Done(token, in.getLong(), in.getLong(), in.getLong(), readNames(in), in.getText());
             default -> throw new MalformedException("a force frame of unknown kind " + kind);
         };

@@ -294,6 +294,10 @@ public final class ForcedStackChange {
         if (now.chosen.isEmpty() && now.isAutomatic) {
             now.asked.removeAll(now.offers.keySet());
             finish(now, refused("no answer from " + now.asked + ", which may have more of the log"));
+        } else if (now.chosen.isEmpty()
+                && !now.evenIfOrdering
+                && replicas.oneWayLinks().isPresent()) {
+            finish(now, refused(replicas.oneWayLinks().get() + ". To continue without them, add --insist"));
         } else if (now.chosen.isEmpty()) {
             now.asked.retainAll(now.offers.keySet());
             choose(now);
@@ -376,7 +380,8 @@ public final class ForcedStackChange {
         }
         now.chosen = Optional.of(best);
         now.untilNanos = context.now() + 2 * timeoutNanos();
-        Go go = new Go(now.token, state.view().line(), now.evenIfOrdering, now.isAutomatic, now.stack);
+        List<String> compared = now.offers.keySet().stream().map(MemberId::name).toList();
+        Go go = new Go(now.token, state.view().line(), now.evenIfOrdering, now.isAutomatic, compared, now.stack);
         if (best.equals(context.self())) {
             conclude(now, seal(go, context.self()));
         } else {
@@ -430,7 +435,10 @@ public final class ForcedStackChange {
                 go.stack());
         Done done = new Done(go.token(), view.line(), epoch, last, List.copyOf(names), "");
         if (state.isDurable()) {
-            peers.all().forEach(peer -> send(peer.id, done));
+            // A node whose offer was lost may have more entries, and may still be ordering.
+            peers.all().stream()
+                    .filter(peer -> go.compared().contains(peer.id.name()))
+                    .forEach(peer -> send(peer.id, done));
         }
         return done;
     }

@@ -443,7 +443,22 @@ public final class Replicas {
     /** To be appended to the reason of a stall; empty while the group may continue by itself. */
     public String forceAdvice() {
         return lacksMajority && !otherLog.isRaised()
-                ? ". " + new ForceAdvice(context.name(), state.namedStack()).text(Set.of(), Set.of())
+                ? ". "
+                        + oneWayLinks()
+                                .orElse(new ForceAdvice(context.name(), state.namedStack()).text(Set.of(), Set.of()))
                 : "";
+    }
+
+    /** Names the members of a durable group's last view that are known to be running, although they can't reach this node. */
+    public Optional<String> oneWayLinks() {
+        List<String> names = peers.linked().stream()
+                .filter(peer -> !peer.isInboundUp() && state.view().contains(peer.id()))
+                .map(peer -> peer.id().name())
+                .toList();
+        return names.isEmpty() || !state.isDurable()
+                ? Optional.empty()
+                : Optional.of("this node can connect to " + String.join(", ", names)
+                        + ", but they can't connect to it, and may be serving without it: check the firewall, and the"
+                        + " address " + state.mainPath().address);
     }
 }
