@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A group in memory keeps its data when a bundle is refreshed at all its members at once. */
 class RefreshTest extends ContainerFixture {
+    private static final String STATUS = "consort:status --json";
+
     private final List<EmbeddedContainer> members = new ArrayList<>();
     private final List<String> refreshed = new ArrayList<>();
 
@@ -40,6 +43,29 @@ class RefreshTest extends ContainerFixture {
                 StandardOpenOption.APPEND);
 
         Await.until("the edit", () -> member.ask("status").toString().contains("PT9S"), member::log);
+        member.awaitOutput("consort:db get stock chairs", "twelve");
+    }
+
+    @Test
+    @Tag("full")
+    void the_data_survives_a_rename_of_the_file_in_either_order_and_with_a_refresh_in_between() throws Exception {
+        start("a");
+        EmbeddedContainer member = members.get(0);
+        member.shell("consort:db put stock chairs twelve");
+        Path first = homes.get(0).folder().resolve("etc/org.consort.group-test.cfg");
+        Path second = first.resolveSibling("org.consort.group-renamed.cfg");
+        String text = Files.readString(first);
+
+        Files.writeString(second, text);
+        member.awaitOutput(STATUS, "already a member");
+        Files.delete(first);
+        member.awaitOutput(STATUS, "\"healthy\":true");
+        member.awaitOutput("consort:db get stock chairs", "twelve");
+
+        Files.delete(second);
+        member.awaitOutput(STATUS, "waits for a replacement");
+        member.refresh("consort-host").get();
+        Files.writeString(first, text);
         member.awaitOutput("consort:db get stock chairs", "twelve");
     }
 

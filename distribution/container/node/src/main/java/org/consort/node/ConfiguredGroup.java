@@ -72,13 +72,18 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     }
 
     void update(Map<String, Object> properties) {
+        node.claims.put(this, NodeComponent.groupName(properties));
         configuration.update(properties);
     }
 
     /** Some tools delete a file before they write it. So a group with state waits a while for its next configuration. */
     void deleted() {
         orphanUntilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(ORPHAN_SECONDS);
-        if (joined().filter(NodeComponent::holdsState).isPresent()
+        node.claims.remove(this);
+        if (inEffect.isPresent() && node.claims.containsValue(name())) {
+            close("because another configuration replaces this one", true);
+            node.modules().notifyListeners();
+        } else if (joined().filter(NodeComponent::holdsState).isPresent()
                 || inEffect.isPresent() && node.suspendedGroups.containsKey(name())) {
             node.orphans.put(name(), this);
         } else {
@@ -199,6 +204,10 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
                 && !Blocking.join(
                         RejoinPermit.request(group).completeOnTimeout(false, REPLACE_SECONDS, TimeUnit.SECONDS))) {
             throw new PostponedException("this node's turn to rejoin the group");
+        }
+        // As a member, it can still learn that the others have died, and continue alone.
+        if (group.state() == Group.State.BLOCKED && ConsortNode.hasLastCopy(group)) {
+            throw new PostponedException("the group to continue, because this node has to rejoin it");
         }
         leave("to rejoin with its new configuration");
         inEffect = Optional.of(next);
@@ -387,6 +396,7 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     }
 
     private void close(String why, boolean keepsState) {
+        node.claims.remove(this);
         configuration.close();
         node.modules().unwatch(this);
         joined().ifPresent(this::follow);

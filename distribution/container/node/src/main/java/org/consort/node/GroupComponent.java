@@ -25,8 +25,7 @@ public final class GroupComponent {
     /** Joins the group, or reports why it can't. */
     @Activate
     public GroupComponent(BundleContext bundles, @Reference NodeComponent node, Map<String, Object> properties) {
-        ConfiguredGroup orphan =
-                node.orphans.remove(String.valueOf(properties.get("name")).trim());
+        ConfiguredGroup orphan = node.orphans.remove(NodeComponent.groupName(properties));
         group = orphan == null ? new ConfiguredGroup(bundles, node, properties) : orphan;
         modified(properties);
     }

@@ -40,6 +40,9 @@ public final class NodeComponent {
     /** The groups whose configurations were just deleted, by name. Whoever removes one takes it over. */
     final Map<String, ConfiguredGroup> orphans = new ConcurrentHashMap<>();
 
+    /** The group that each existing configuration names. A file may be copied first, and deleted then. */
+    final Map<ConfiguredGroup, String> claims = new ConcurrentHashMap<>();
+
     /** See {@link JvmEnvironment#suspendedGroups}. */
     final Map<String, List<?>> suspendedGroups;
 
@@ -82,6 +85,10 @@ public final class NodeComponent {
         } catch (InvalidSyntaxException e) {
             throw new AssertionError(e);
         }
+    }
+
+    static String groupName(Map<String, Object> properties) {
+        return String.valueOf(properties.get("name")).trim();
     }
 
     static boolean holdsState(Group group) {
@@ -178,7 +185,7 @@ public final class NodeComponent {
     @Deactivate
     public void close() {
         orphans.keySet()
-                .forEach(name -> Optional.ofNullable(orphans.remove(name)).ifPresent(ConfiguredGroup::drop));
+                .forEach(name -> Optional.ofNullable(orphans.remove(name)).ifPresent(ConfiguredGroup::close));
         node.groups().forEach(clients::leaving);
         service.ifPresent(ServiceRegistration::unregister);
         bundles.removeFrameworkListener(whenStarted);
