@@ -1,6 +1,7 @@
 package org.consort.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -21,6 +22,8 @@ import org.consort.testkit.sim.VirtualClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The host's bundle stays stopped at one node of a group in memory, while the others go on. */
 class SuspendTest {
@@ -89,15 +92,40 @@ class SuspendTest {
     }
 
     @Test
-    void the_state_needs_no_disk() throws IOException {
+    void the_state_outlasts_broken_disks() throws IOException {
         for (SimMachine machine : List.of(a, b, c)) {
-            machine.fillDisk(true);
+            machine.breakDisk(true);
             block(machine);
             suspend(machine, 3_000, settings);
         }
         pass(5_000);
+        assertTrue(group(c).status().has(Kind.DISK_FAILING), group(c).stateDetail());
+
+        List.of(a, b, c).forEach(machine -> machine.breakDisk(false));
+        pass(7_000);
 
         assertEquals(Set.of("old"), tables(c));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_node_that_has_failed_still_writes_its_rescue_file(boolean isRefreshed) throws IOException {
+        suspend(b, FOREVER, settings);
+        suspend(c, FOREVER, settings);
+        Path blocked = block(a);
+        a.restore(new byte[100]);
+        suspend(a, 100, settings.with("found", "always"));
+        pass(2_000);
+        assertEquals(Group.State.LEFT, group(a).state(), group(a).stateDetail());
+        if (isRefreshed) {
+            suspend(a, 100, settings);
+        }
+
+        Files.delete(blocked);
+        pass(3_000);
+
+        assertEquals(1, group(a).status().rescueFiles().size());
+        assertFalse(group(a).status().has(Kind.DISK_FAILING));
     }
 
     @Test

@@ -270,8 +270,6 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         if (request() == Request.SUSPEND) {
             // Also waits for a log's first snapshot.
             saved = retained.suspend(rescue::takePending);
-        } else {
-            rescue.giveUp();
         }
         retained.discard();
         host.memory().close();
@@ -292,7 +290,11 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
                             .completeExceptionally(new NotExecutedException(
                                     Outcome.Reason.NOT_A_MEMBER, "group " + name() + ": " + why));
                     left.complete(null);
-                    host.executors().close();
+                    if (request() != Request.NONE) {
+                        var unused = rescue.written().thenRun(rescue::giveUp);
+                    }
+                    // A node that has failed keeps trying to write its rescue file.
+                    var unused = rescue.settled().thenRun(host.executors()::close);
                 }));
     }
 
@@ -576,6 +578,11 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     /** See {@link ConsortNode#suspend(Group)}. */
     CompletableFuture<Void> suspend() {
+        if (status.state() == State.LEFT && !rescue.settled().isDone()) {
+            // Once the file is written, the executors are closed, and this task may never run.
+            var unused = retained.suspend(rescue::takePending).thenRun(rescue::giveUp);
+            return CompletableFuture.allOf(left, rescue.settled());
+        }
         var unused = grace.begin().thenRun(() -> {
             var unusedLeft = stop(Request.SUSPEND, LocalMember::leave);
             updates.endIfUnableToLeave();
@@ -599,6 +606,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     private CompletableFuture<Void> stop(Request asked, Consumer<LocalMember> how) {
         if (left.isDone()) {
+            rescue.giveUp();
             return left.copy();
         }
         request.compareAndSet(Request.NONE, asked);

@@ -62,6 +62,7 @@ final class SimDisk implements Disk {
     private int failures;
     private long slowNanos;
     private long snapshotNanos;
+    private boolean isUnreadable;
     private boolean hangs;
     private boolean isDamaged;
     private Optional<Map<String, byte[]>> image = Optional.empty();
@@ -137,6 +138,10 @@ final class SimDisk implements Disk {
 
     void full(boolean isFull) {
         full = isFull;
+    }
+
+    void unreadable(boolean now) {
+        isUnreadable = now;
     }
 
     /** Makes this many of the next fsyncs fail. */
@@ -263,6 +268,9 @@ final class SimDisk implements Disk {
     @Override
     public List<String> names() throws IOException {
         checkLock();
+        if (isUnreadable) {
+            throw new IOException("input/output error");
+        }
         return List.copyOf(files.keySet());
     }
 

@@ -145,9 +145,10 @@ public final class SimMachine {
         });
     }
 
-    /** Fills the disk, or frees it. */
-    public void fillDisk(boolean isFull) {
-        disk.full(isFull);
+    /** Lets the group's folder be neither listed nor written, or repairs it. */
+    public void breakDisk(boolean isBroken) {
+        disk.full(isBroken);
+        disk.unreadable(isBroken);
     }
 
     /** Moves the group's folder away. No process may run. */

@@ -387,6 +387,9 @@ public final class RetainedState {
         number = head.view().number();
         copy = kept;
         wasSuspended = true;
+        // In case the last view can't be read.
+        host.notes()
+                .wasWith(others.isEmpty() ? List.of(host.status().self().name()) : List.copyOf(new TreeSet<>(others)));
         LOG.info("group={} retained=found index={}", host.requestedSettings().name(), index);
     }
 

@@ -44,6 +44,9 @@ public final class StateRescue {
     private final AtomicBoolean isListDue = new AtomicBoolean();
     private volatile CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
 
+    /** Complete unless a copy is pending. Replaced on the transfer executor. */
+    private volatile CompletableFuture<Void> nonePending = written;
+
     public StateRescue(GroupContext host) {
         this.host = host;
         this.group = host.requestedSettings().name();
@@ -54,23 +57,30 @@ public final class StateRescue {
         return written;
     }
 
+    /** Like {@link #written}, but also waits until the failed writes have succeeded, or are {@linkplain #giveUp given up}. Any thread. */
+    public CompletableFuture<Void> settled() {
+        return written.thenCompose(tried -> nonePending);
+    }
+
     /** Whether this node holds state that it has failed to save. Any thread. */
     public boolean isPending() {
         return !pending.isEmpty();
     }
 
-    /** Hands over the copies that it has failed to save, and does not try them again. Transfer executor. */
+    /** Hands over the copies that it has failed to save, and does not try them again. */
     public Set<LocalSnapshot> takePending() {
         Set<LocalSnapshot> taken = Set.copyOf(pending);
         pending.clear();
         return taken;
     }
 
-    /** The node has left the group for good, so no failed write is tried again. */
+    /** No failed write is tried again. */
     public void giveUp() {
-        if (isPending()) {
+        if (!takePending().isEmpty()) {
             LOG.error("CONSORT-H423 group={} this node leaves before it could write a rescue file", group);
         }
+        host.status().rescueFails(Optional.empty());
+        nonePending.complete(null);
     }
 
     /** Puts the group's rescue files into the status, and repeats that for as long as there are any. Blocks. */
@@ -109,6 +119,7 @@ public final class StateRescue {
             Path file = write(copy.head(), copy.spooled());
             if (pending.remove(copy) && pending.isEmpty()) {
                 host.status().rescueFails(Optional.empty());
+                nonePending.complete(null);
             }
             host.status().diverged(file, copy.head().lastIndex());
             if (!copy.incompleteModels().isEmpty()) {
@@ -120,6 +131,7 @@ public final class StateRescue {
             }
         } catch (IOException | RuntimeException | Error e) {
             if (pending.add(copy)) {
+                nonePending = nonePending.isDone() ? new CompletableFuture<>() : nonePending;
                 LOG.error("CONSORT-H205 group={} the state that this node gives up can't be saved", group, e);
             }
             host.status()

@@ -67,6 +67,7 @@ public final class GroupRecovery implements MembershipListener {
     private final MemberContext context;
     private final GroupState state;
     private final RetainedState retained;
+    private final LogReader reader;
     private final Membership membership;
     private final MemberModels models;
     private final LogStorage storage;
@@ -109,6 +110,7 @@ public final class GroupRecovery implements MembershipListener {
         this.context = context;
         this.state = state;
         this.retained = retained;
+        this.reader = new LogReader(context, storage, retained);
         this.membership = membership;
         this.models = models;
         this.storage = storage;
@@ -132,8 +134,7 @@ public final class GroupRecovery implements MembershipListener {
 
     private void read() {
         readDueNanos = Long.MAX_VALUE;
-        new LogReader(context, storage, retained)
-                .read(found -> found.ifPresentOrElse(this::restore, () -> context.enter(Phase.SEARCHING)));
+        reader.read(found -> found.ifPresentOrElse(this::restore, () -> context.enter(Phase.SEARCHING)));
     }
 
     // ---- 2. restore
@@ -569,7 +570,7 @@ public final class GroupRecovery implements MembershipListener {
 
     /** Ends this member, after {@link #suspendLog}. */
     public void abandonLog() {
-        new LogReader(context, storage, retained).refuseAbandoned();
+        reader.refuseAbandoned();
     }
 
     // ---- how far the restart has come

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import org.consort.Group.Condition.Kind;
 import org.consort.host.admission.retained.RetainedState;
 import org.consort.host.base.runtime.DiskInUseException;
 import org.consort.host.durable.storage.CorruptLogException;
@@ -11,6 +12,7 @@ import org.consort.host.durable.storage.EpochLogFiles;
 import org.consort.host.durable.storage.LogFiles;
 import org.consort.host.durable.storage.LogStorage;
 import org.consort.host.durable.storage.SnapshotFile;
+import org.consort.host.kernel.context.Conditions;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.log.GroupSnapshot;
@@ -31,11 +33,13 @@ final class LogReader {
     private final MemberContext context;
     private final LogStorage storage;
     private final RetainedState retained;
+    private final Conditions.Source unreadable;
 
     LogReader(MemberContext context, LogStorage storage, RetainedState retained) {
         this.retained = retained;
         this.context = context;
         this.storage = storage;
+        this.unreadable = context.conditions().source(Kind.DISK_FAILING);
     }
 
     /** Reads the log. Storage executor; the callback gets what was found on the group's thread. */
@@ -54,6 +58,7 @@ final class LogReader {
             disk.ifPresent(context::useDisk);
             context.notes().hasBackup(storage.disk().names().contains(LogFiles.BACKUP));
             context.execute(() -> {
+                unreadable.set("");
                 if (retained.wasSuspended() && (context.notes().hasBackup() || found.isPresent())) {
                     // These take precedence.
                     retained.abandon();
@@ -63,17 +68,28 @@ final class LogReader {
         } catch (DiskInUseException e) {
             LOG.warn("CONSORT-H407 group={} member={} waits: {}", context.name(), context.self(), e.getMessage());
             context.execute(() -> context.explain(String.valueOf(e.getMessage())));
-            context.environment()
-                    .after(RETRY_NANOS, () -> context.executors().storage().execute(() -> read(then)));
+            retry(then);
         } catch (CorruptLogException e) {
             LOG.error("CONSORT-H402 group={} member={} log=refused {}", context.name(), context.self(), e.getMessage());
             context.execute(() -> context.finish(End.FAILED, String.valueOf(e.getMessage())));
         } catch (IOException | RuntimeException e) {
-            context.execute(() -> context.finish(
-                    End.FAILED,
-                    "the log of this node in " + storage.disk().where() + " can't be read: " + e
-                            + "; make sure that the directory is readable, then start the node again"));
+            String why = "the log of this node in " + storage.disk().where() + " can't be read: " + e
+                    + "; make sure that the directory is readable and writable";
+            if (retained.isOnlyInMemory()) {
+                context.execute(() -> unreadable.set(why + ", and don't stop the node: it holds the group's state"));
+                retry(then);
+            } else {
+                context.execute(() -> context.finish(End.FAILED, why + ", then start the node again"));
+            }
         }
+    }
+
+    private void retry(Consumer<Optional<Found>> then) {
+        context.environment().after(RETRY_NANOS, () -> {
+            if (!context.hasEnded()) {
+                context.executors().storage().execute(() -> read(then));
+            }
+        });
     }
 
     private Found found(EpochLogFiles files) throws IOException {
