@@ -32,7 +32,7 @@ class ModulePathTest {
             return files.filter(
                             file -> file.toString()
                                     .matches(
-                                            ".*/(bundles/[34]/consort-(?!deployer|ratis)|lib/(netty|slf4j|aeron|agrona))[^/]*jar"))
+                                            ".*/(bundles/[34]/consort-(?!deployer|node|ratis)|lib/(netty|slf4j|aeron|agrona))[^/]*jar"))
                     .toList();
         }
     }
