@@ -46,15 +46,11 @@ final class GracefulLeave {
         leaveUntilNanos = now + limit;
         LOG.info("group={} member={} leaves", context.name(), context.self());
         submissions.refuse(Reason.NOT_A_MEMBER, "this node is leaving the group");
-        if (context.isJoining()) {
-            context.finish(End.LEFT, "left before joining");
-        } else {
-            tick(now);
-        }
+        tick(now);
     }
 
     void tick(long nowNanos) {
-        if (!context.isLeaveRequested() || !context.isServing()) {
+        if (!context.isLeaveRequested() || context.hasEnded()) {
             return;
         }
         if (nowNanos >= leaveUntilNanos) {

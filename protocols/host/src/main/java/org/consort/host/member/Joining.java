@@ -10,6 +10,7 @@ import org.consort.host.base.network.TransportAddress;
 import org.consort.host.base.wire.FrameKind;
 import org.consort.host.base.wire.Heartbeat;
 import org.consort.host.base.wire.JoinResponse;
+import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.Phase;
 import org.consort.host.kernel.peers.Peer;
 import org.consort.spi.protocol.Block;
@@ -57,6 +58,12 @@ abstract sealed class Joining implements Role {
     @Override
     public void refused(TransportAddress address, ChannelHandler.ConnectFailure refusal, String why, long nowNanos) {
         parts.joiner.connectFailed(address, refusal, why, nowNanos);
+    }
+
+    @Override
+    public void leave() {
+        parts.context.requestLeave();
+        parts.context.finish(End.LEFT, "left before joining");
     }
 
     /** Waits for other threads to read the node's files. */

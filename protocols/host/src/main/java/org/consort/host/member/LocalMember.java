@@ -55,6 +55,7 @@ public final class LocalMember {
     final DutyCycle dutyCycle;
     private final Owner owner;
     private final MemberContext context;
+    private final Serving serving;
     private final LiveBackup backups = new LiveBackup();
     private final Map<Phase, Role> roles = new EnumMap<>(Phase.class);
 
@@ -75,7 +76,8 @@ public final class LocalMember {
         roles.put(Phase.RECEIVING, receiving);
         roles.put(Phase.RECOVERING, new Joining.Recovering(parts, frames));
         roles.put(Phase.REPLACING, receiving);
-        roles.put(Phase.SERVING, new Serving(parts, frames, owner.models()));
+        serving = new Serving(parts, frames, owner);
+        roles.put(Phase.SERVING, serving);
         roles.put(Phase.ENDED, new Role.Ended());
         parts.models.start();
     }
@@ -152,7 +154,7 @@ public final class LocalMember {
     }
 
     public void changeVoters(Set<String> remove, Set<String> add, CompletableFuture<Outcome<List<VoterId>>> outcome) {
-        parts.voterChanges.begin(remove, add, outcome);
+        serving.changeVoters(remove, add, outcome);
     }
 
     public void raiseVersionLevels(CompletableFuture<Outcome<List<VersionLevel>>> outcome) {
@@ -164,7 +166,7 @@ public final class LocalMember {
     }
 
     public void leave() {
-        parts.leave.begin();
+        role().leave();
     }
 
     /** The parts that update bundles. Any thread. */

@@ -4,7 +4,6 @@ import java.util.Collection;
 import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.host.admission.discovery.GroupSearch;
-import org.consort.host.admission.discovery.PartitionProbe;
 import org.consort.host.admission.join.AdmissionPolicy;
 import org.consort.host.admission.join.Joiner;
 import org.consort.host.admission.join.LogRetention;
@@ -17,7 +16,6 @@ import org.consort.host.base.metrics.PauseMeter;
 import org.consort.host.base.network.NetworkPath;
 import org.consort.host.change.stack.ForcedStackChange;
 import org.consort.host.change.stack.StackChange;
-import org.consort.host.change.stack.VoterChanges;
 import org.consort.host.change.update.ModelBundleUpdates;
 import org.consort.host.change.update.ProtocolBundleUpdate;
 import org.consort.host.change.update.RollingUpgrade;
@@ -55,7 +53,7 @@ import org.consort.host.kernel.submission.SubmissionPacer;
 import org.consort.host.kernel.submission.SubmissionQueue;
 
 /**
- * The parts of one member, created from the bottom up. A part calls only parts that were created before it. The few calls in the other direction are at the
+ * The parts that a member needs in more than one {@link Role}, created from the bottom up. A part calls only parts that were created before it. The few calls in the other direction are at the
  * end of this file, and in {@link Calls}. Only the classes that run the member see all of them.
  */
 final class Parts {
@@ -102,8 +100,6 @@ final class Parts {
     final LogRetention retention;
     final Sponsor sponsor;
     final PartitionMerge merge;
-    final PartitionProbe probe;
-    final VoterChanges voterChanges;
     final StackChange stackChange;
     final ForcedStackChange forcedChange;
     final ModelBundleUpdates modelUpdates;
@@ -111,7 +107,6 @@ final class Parts {
     final TransportBundleUpdate transportUpdate;
     final ProtocolBundleUpdate protocolUpdate;
     final EpochCleanup cleanup;
-    final GracefulLeave leave;
     final Ejection ejection;
     final MemberStatistics statistics;
     final StatusReporter reporter;
@@ -172,10 +167,8 @@ final class Parts {
         sponsor = new Sponsor(
                 context, state, peerLinks, retention, admission, joiner, replicas, crashReports, remainingCopies);
         merge = new PartitionMerge(context, state, retained, heartbeats::ownSide);
-        probe = new PartitionProbe(context, peers, paths, search);
 
-        // Changes of the voters, of the stack and of its bundles.
-        voterChanges = new VoterChanges(context, state, peers, sender);
+        // Changes of the stack and of its bundles.
         stackChange = new StackChange(
                 context, state, membership, epochs, paths, submissions, orderingWatchdog, pauses, silence);
         forcedChange = new ForcedStackChange(
@@ -195,8 +188,7 @@ final class Parts {
         protocolUpdate = new ProtocolBundleUpdate(context, state, membership, epochs, stackChange, transportUpdate);
         cleanup = new EpochCleanup(context, epochs, peers, paths, storage, protocolUpdate);
 
-        // Leaving and reporting.
-        leave = new GracefulLeave(context, state, submissions, owner::request);
+        // Ejection and reporting.
         ejection = new Ejection(context, state, peers, submissions, sponsor, votes);
         ResponseTimeout response = new ResponseTimeout(timing.responseNanos(), timing.suspicionNanos());
         statistics = new MemberStatistics(context, state, peers, sender, detector, silence, response, epochs);
@@ -210,7 +202,7 @@ final class Parts {
     /** The order matters. Users learn of a change from the reporter, when everything that they may use next is ready for it. */
     private void subscribe() {
         membership.subscribe(recovery, retention);
-        membership.subscribe(sponsor, statistics, admission, probe, crashReports, cleanup, driver, reads, merge, votes);
+        membership.subscribe(sponsor, statistics, admission, crashReports, cleanup, driver, reads, merge, votes);
         membership.subscribe(direct, upgrade, reporter, stackChange, heartbeats, protocolUpdate);
     }
 

@@ -10,7 +10,7 @@ import org.consort.spi.protocol.Block;
 import org.consort.spi.transport.ChannelHandler;
 
 /**
- * What a member does in one {@link Phase}: its periodic work, its reaction to links and to its protocol, and the frames that only it handles. A role
+ * What a member does in one {@link Phase}: the parts that only it needs, its periodic work, its reaction to links and to its protocol, and the frames that only it handles. A role
  * registers those with the {@link FrameDispatcher}. What is the same in all phases is in {@link CommonWork}. Group's thread.
  */
 sealed interface Role permits Joining, Serving, Role.Ended {
@@ -36,6 +36,9 @@ sealed interface Role permits Joining, Serving, Role.Ended {
 
     /** The protocol has installed a view. */
     default void installed(View view) {}
+
+    /** The user leaves the group. */
+    default void leave() {}
 
     /** A member that has ended in the middle of its work does none of the rest. */
     record Ended() implements Role {}

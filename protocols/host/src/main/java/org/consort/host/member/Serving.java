@@ -1,11 +1,18 @@
 package org.consort.host.member;
 
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.consort.MemberId;
+import org.consort.Outcome;
 import org.consort.View;
+import org.consort.VoterId;
+import org.consort.host.admission.discovery.PartitionProbe;
 import org.consort.host.base.network.NetworkPath;
 import org.consort.host.base.network.TransportAddress;
 import org.consort.host.base.wire.FrameKind;
 import org.consort.host.base.wire.Heartbeat;
+import org.consort.host.change.stack.VoterChanges;
 import org.consort.host.kernel.context.Phase;
 import org.consort.host.kernel.models.GroupModels;
 import org.consort.host.kernel.peers.Peer;
@@ -15,14 +22,21 @@ import org.consort.spi.transport.ChannelHandler;
 final class Serving implements Role {
     private final Parts parts;
     private final GroupModels models;
+    private final PartitionProbe probe;
+    private final VoterChanges voterChanges;
+    private final GracefulLeave leave;
 
-    Serving(Parts parts, FrameDispatcher frames, GroupModels models) {
+    Serving(Parts parts, FrameDispatcher frames, MemberOwner owner) {
         this.parts = parts;
-        this.models = models;
+        this.models = owner.models();
+        this.probe = new PartitionProbe(parts.context, parts.peers, parts.paths, parts.search);
+        this.voterChanges = new VoterChanges(parts.context, parts.state, parts.peers, parts.sender);
+        this.leave = new GracefulLeave(parts.context, parts.state, parts.submissions, owner::request);
+        parts.membership.subscribe(probe);
         FrameDispatcher.Routes routes = frames.in(Phase.SERVING);
         routes.fromPeer(FrameKind.HEARTBEAT, (from, in, now) -> heartbeat(from, Heartbeat.read(in), now));
         routes.fromPeer(FrameKind.READY, (from, in, now) -> parts.sponsor.ready(from.id, in, now));
-        routes.fromPeer(FrameKind.VOTERS, parts.voterChanges::onRequest);
+        routes.fromPeer(FrameKind.VOTERS, voterChanges::onRequest);
         routes.fromPeer(
                 FrameKind.YIELD_ASK,
                 (from, in, now) ->
@@ -46,9 +60,9 @@ final class Serving implements Role {
         parts.backpressure.limitWrites(parts.sponsor.writeLimit(now), parts.storage.isLogTooLong(), now);
         trimRecentLog(now);
         parts.merge.tick(now);
-        parts.probe.tick(now, !parts.state.stalled().isEmpty());
+        probe.tick(now, !parts.state.stalled().isEmpty());
         parts.votes.tick();
-        parts.voterChanges.tick(now);
+        voterChanges.tick(now);
         parts.upgrade.tick();
         parts.modelUpdates.tick();
         parts.cleanup.tick();
@@ -57,7 +71,7 @@ final class Serving implements Role {
         parts.remainingCopies.tick(now);
         parts.pauses.tick(now);
         parts.orderingWatchdog.tick(now);
-        parts.leave.tick(now);
+        leave.tick(now);
         if (!parts.context.hasEnded()) {
             parts.ejection.tick(now);
         }
@@ -84,7 +98,7 @@ final class Serving implements Role {
 
     @Override
     public void greeted(NetworkPath path, String address, MemberId id, long nowNanos) {
-        parts.probe.greeted(path, address, id, nowNanos);
+        probe.greeted(path, address, id, nowNanos);
     }
 
     @Override
@@ -92,6 +106,16 @@ final class Serving implements Role {
         if (refusal == ChannelHandler.ConnectFailure.DENIED) {
             parts.merge.denied(address.address(), why, nowNanos);
         }
+    }
+
+    @Override
+    public void leave() {
+        leave.begin();
+    }
+
+    /** See {@link org.consort.Group#changeVoters}. Refused unless the member has this role. */
+    void changeVoters(Set<String> remove, Set<String> add, CompletableFuture<Outcome<List<VoterId>>> outcome) {
+        voterChanges.begin(remove, add, outcome);
     }
 
     @Override

@@ -56,7 +56,7 @@ public final class PartitionProbe implements MembershipListener {
 
     public void tick(long nowNanos, boolean isBlocked) {
         search.probeFirstSeed(nowNanos);
-        if (nowNanos < nextProbeNanos || !context.isServing()) {
+        if (nowNanos < nextProbeNanos || context.hasEnded()) {
             return;
         }
 
