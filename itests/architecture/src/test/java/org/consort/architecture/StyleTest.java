@@ -49,10 +49,11 @@ class StyleTest {
     }
 
     @Test
-    void only_the_host_and_transports_synchronize() {
+    void only_the_host_its_node_and_transports_synchronize() {
         List<SourceFile> others = Sources.of(
-                Repository.modules(module ->
-                        !module.path().equals(Module.HOST) && !module.path().startsWith("transports/")),
+                Repository.modules(module -> !module.path().equals(Module.HOST)
+                        && !module.path().equals(Module.NODE)
+                        && !module.path().startsWith("transports/")),
                 Module::mainSources);
 
         assertFalse(others.isEmpty());
