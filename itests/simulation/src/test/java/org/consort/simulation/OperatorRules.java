@@ -62,6 +62,9 @@ final class OperatorRules {
         long firstNanos = Long.MAX_VALUE;
         long lastRefusedNanos = Long.MIN_VALUE;
         int open;
+
+        /** Since when some request has been open. An earlier one, refused with a condition, is no proof that the member could not serve since. */
+        long openNanos;
     }
 
     /** The application in one container. */
@@ -123,7 +126,9 @@ final class OperatorRules {
         long askedNanos = clock.nowNanos();
         Unserved unserved = client.unserved.computeIfAbsent(kind, same -> new Unserved());
         unserved.firstNanos = Math.min(unserved.firstNanos, askedNanos);
-        unserved.open++;
+        if (unserved.open++ == 0) {
+            unserved.openNanos = askedNanos;
+        }
         var unused = Outcome.of(submit(client.group, kind, name)).thenAccept(outcome -> {
             unserved.open--;
             if (!outcome.isDone()) {
@@ -202,7 +207,7 @@ final class OperatorRules {
     private static void checkHonest(SimMachine machine, Client client, long now) {
         client.unserved.forEach((kind, unserved) -> {
             boolean isUnexplained = unserved.lastRefusedNanos > client.conditionNanos + ANSWER_NANOS
-                    || unserved.open > 0 && now - client.conditionNanos > UNSERVED_NANOS;
+                    || unserved.open > 0 && now - Math.max(client.conditionNanos, unserved.openNanos) > UNSERVED_NANOS;
             if (isUnexplained && client.conditionNanos < now && now - unserved.firstNanos > UNSERVED_NANOS) {
                 throw new AssertionError("Honest: " + machine.name() + " has served no " + kind + " request since "
                         + unserved.firstNanos / VirtualClock.MILLI + " ms, and has no condition");

@@ -310,6 +310,8 @@ final class OperatorRun {
         roster.forEach(SimMachine::moveLogAway);
         roster.get(0).restore(backup.toByteArray());
         rules.restored(promised);
+        // The clocks of processes differ by up to a second, and a restore is refused at a time before its backup.
+        pass(1_000);
         List<SimMachine> waiting = new ArrayList<>(roster);
         while (!waiting.isEmpty()) {
             start(waiting.remove(random.below(waiting.size())));
