@@ -50,7 +50,7 @@
 Import-Package: !org.jspecify.*, com.sun.management;resolution:=optional, jdk.jfr;resolution:=optional, *
 # Not an API: only consort-node imports them.
 -exportcontents: org.consort.host;org.consort.host.base.runtime;org.consort.host.kernel.modules;x-friends:=consort-node;-noimport:=true
--fixupmessages: "private references";restrict:=warning
+-fixupmessages: "*private references*";restrict:=warning;is:=ignore
 ]]></bnd>
         </configuration>
       </plugin>
