@@ -18,6 +18,11 @@ class OperatorTest {
     }
 
     @Test
+    void a_process_stalls_for_longer_than_its_transport_may_be_away() {
+        OperatorRun.run(9855);
+    }
+
+    @Test
     void fresh_seeds() {
         Seeds.fresh("OperatorTest", 15).forEach(OperatorRun::run);
     }

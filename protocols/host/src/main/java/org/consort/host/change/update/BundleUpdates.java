@@ -333,7 +333,14 @@ public final class BundleUpdates {
                 || !runInMember((member, done) -> member.transport().removing(channels, done), gone)) {
             gone.complete(true);
         }
-        return gone;
+        return gone.whenComplete((may, failure) -> limitPause());
+    }
+
+    /** The limit ends only a member that is paused. If the process has stalled, it may have passed before that. */
+    private synchronized void limitPause() {
+        if (!limits.containsKey(TRANSPORT)) {
+            startTimeout(TRANSPORT);
+        }
     }
 
     private boolean isAway(String transport) {
