@@ -90,6 +90,23 @@ class ModelFailureTest {
     }
 
     @Test
+    void a_failed_member_holds_on_to_its_state_until_the_disk_works() throws IOException {
+        cluster.startAll("a");
+        HostedGroup a = (HostedGroup) cluster.group("a");
+        Path data = a.context().environment().dataDirectory().path();
+        Files.createDirectories(data);
+        Files.move(data, data.resolveSibling("away"));
+        Files.createFile(data);
+
+        cluster.history("a").add("boom");
+        cluster.network.await(
+                "the failure", () -> a.state() == Group.State.LEFT && a.status().hasLastCopy());
+        Files.delete(data);
+
+        cluster.network.await("the rescue file", () -> a.status().rescueFiles().size() == 1);
+    }
+
+    @Test
     void a_closing_node_waits_for_a_slow_backup_even_if_it_has_joined_again() {
         cluster.startAll("a");
         cluster.network.hold("a/consort-orders-transfer");
@@ -183,7 +200,8 @@ class ModelFailureTest {
 
         failAlone("a");
 
-        assertEquals(List.of(), backupsOf("a"));
+        assertEquals(1, backupsOf("a").size());
+        assertTrue(backupsOf("a").get(0).toFile().length() > 9 << 20);
     }
 
     private void failAlone(String node) {

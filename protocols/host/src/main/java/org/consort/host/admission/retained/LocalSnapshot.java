@@ -227,6 +227,15 @@ public final class LocalSnapshot {
         return List.of(headBytes.toByteArray(), notes.toBytes(), models);
     }
 
+    /** Takes over the spools of these models. */
+    public static LocalSnapshot of(
+            GroupSnapshot.Head head, Map<String, Spool> models, Executor transfer, DataDirectory directory) {
+        LocalSnapshot copy = new LocalSnapshot(head, transfer, directory, 0, (same, never) -> {});
+        copy.names.addAll(models.keySet());
+        copy.spools.putAll(models);
+        return copy;
+    }
+
     /** Takes over what {@link #detach} has returned. The result is {@linkplain #spool spooled}. */
     static LocalSnapshot attach(List<?> parts, Executor transfer, DataDirectory directory) throws IOException {
         GroupSnapshot.Head head = GroupSnapshot.readHead(new ByteArrayInputStream((byte[]) parts.get(0)));

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consort.host.admission.retained.LocalSnapshot;
+import org.consort.host.base.runtime.DataDirectory;
 import org.consort.host.base.runtime.Disk;
 import org.consort.host.base.runtime.JvmDisk;
 import org.consort.host.base.runtime.PrivateDirectory;
@@ -25,6 +26,7 @@ import org.consort.host.kernel.context.GroupContext;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.log.StateMachineLookup;
 import org.consort.host.kernel.state.GroupState;
+import org.consort.spi.MemoryShare;
 import org.consort.spi.model.Snapshot;
 import org.consort.spi.protocol.Block;
 import org.slf4j.Logger;
@@ -37,6 +39,7 @@ import org.slf4j.LoggerFactory;
 public final class StateRescue {
     private static final Logger LOG = LoggerFactory.getLogger(StateRescue.class);
     private static final long RETRY_NANOS = 2_000_000_000L;
+    private static final long SPOOL_BYTES = 1 << 23;
 
     private final GroupContext host;
     private final String group;
@@ -176,8 +179,12 @@ public final class StateRescue {
     private void writeFailed(GroupSnapshot.Head head, Map<String, Snapshot> snapshots, Map<String, Throwable> omitted) {
         LOG.info("group={} is saving the state of the failed member", group);
         Map<String, Spool> spools = new TreeMap<>();
+        DataDirectory directory = host.environment().dataDirectory().unrestricted();
         snapshots.forEach((name, snapshot) -> {
-            Spool spool = new Spool(host.environment().dataDirectory().unrestricted());
+            Spool spool = new Spool(
+                    directory,
+                    SPOOL_BYTES,
+                    MemoryShare.STATE.of(host.environment().heapBytes()));
             spools.put(name, spool);
             try (snapshot) {
                 snapshot.writeTo(spool.output());
@@ -191,16 +198,27 @@ public final class StateRescue {
             for (Spool spool : spools.values()) {
                 spool.checkWritten();
             }
-            spools.keySet().removeAll(omitted.keySet());
+        } catch (IOException e) {
+            LOG.error("CONSORT-H423 group={} the state of the failed member can't be saved", group, e);
+            spools.values().forEach(Spool::discard);
+            return;
+        }
+        spools.keySet().removeAll(omitted.keySet());
+        writeFailed(LocalSnapshot.of(head, spools, host.executors().transfer(), directory), omitted);
+    }
+
+    private void writeFailed(LocalSnapshot copy, Map<String, Throwable> omitted) {
+        String without = omitted.isEmpty() ? "" : ", without the models " + omitted;
+        try {
             LOG.warn(
                     "CONSORT-H422 group={} the state of the failed member is saved in {}{}. If no member is left, see 'All members of a group in memory have failed' in docs/operations/backup.md",
                     group,
-                    write(head, spools),
-                    omitted.isEmpty() ? "" : ", without the models " + omitted);
+                    write(copy.head(), copy.spooled()),
+                    without);
+            copy.close();
         } catch (IOException | RuntimeException | Error e) {
-            LOG.error("CONSORT-H423 group={} the state of the failed member can't be saved", group, e);
-        } finally {
-            spools.values().forEach(Spool::discard);
+            LOG.error("CONSORT-H205 group={} holds on to the state of the failed member{}", group, without);
+            writeRetained(copy);
         }
     }
 
