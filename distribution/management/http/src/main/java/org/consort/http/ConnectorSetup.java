@@ -33,12 +33,12 @@ final class ConnectorSetup implements ConnectorFactory {
         HttpConfiguration http =
                 connector.getConnectionFactory(HttpConnectionFactory.class).getHttpConfiguration();
         http.addCustomizer(listener);
-        listener.starting();
         limit.install(connector);
         AcceptedSockets.install(connector);
         server.removeConnector(connector);
         // Only a stopped connector accepts a connection factory. Felix HTTP starts it again.
         LifeCycle.stop(connector);
+        listener.starting(connector);
         connector.addConnectionFactory(new LockingConnectionFactory(http));
         return connector;
     }

@@ -1,5 +1,7 @@
 package org.consort.http;
 
+import org.eclipse.jetty.server.ServerConnector;
+import java.net.InetAddress;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -51,11 +53,13 @@ final class HttpListener implements HttpConfiguration.Customizer {
     private final BundleContext bundles;
     private final ConfigurationAdmin configurations;
     private final ManagedService server;
+    private final HttpSettings settings;
     private volatile Future<?> started = new CompletableFuture<>();
     private volatile boolean closing;
 
     /** @param server the service through which Felix HTTP gets its configuration */
-    HttpListener(BundleContext bundles, ConfigurationAdmin configurations, ManagedService server) {
+    HttpListener(BundleContext bundles, ConfigurationAdmin configurations, ManagedService server, HttpSettings settings) {
+        this.settings = settings;
         this.server = server;
         this.bundles = bundles;
         this.configurations = configurations;
@@ -66,14 +70,19 @@ final class HttpListener implements HttpConfiguration.Customizer {
      *
      * @throws IllegalStateException if the port is taken
      */
-    void open(HttpSettings settings) throws IOException {
+    void open() throws IOException {
         closeStartupServer();
         refuseIfTaken(settings);
         configurations.getConfiguration(PID, "?").update(new Hashtable<>(felix(settings)));
     }
 
-    /** Felix HTTP is starting, in the thread of Config Admin. It has opened its port, and has yet to find its servlets. */
-    void starting() {
+    /**
+     * Felix HTTP is starting, in the thread of Config Admin, and has yet to find its servlets. It has opened a port before anything could keep it from
+     * answering with status 404. So that was a spare port, and the stopped connector gets the real address only now.
+     */
+    void starting(ServerConnector stopped) {
+        stopped.setHost(settings.host());
+        stopped.setPort(settings.port());
         started = pendingUpdates();
     }
 
@@ -130,9 +139,9 @@ final class HttpListener implements HttpConfiguration.Customizer {
         int threads = settings.bounds().requests() + settings.bounds().streams() + RESERVED_THREADS + MORE_THREADS;
         return Map.of(
                 HOST,
-                settings.host(),
+                InetAddress.getLoopbackAddress().getHostAddress(),
                 PORT,
-                settings.port(),
+                0,
                 "org.apache.felix.http.jetty.threadpool.max",
                 threads,
                 "org.apache.felix.http.jetty.acceptors",

@@ -60,7 +60,7 @@ public final class Server {
             @Reference(target = "(service.pid=org.apache.felix.http)") ManagedService felix,
             Map<String, Object> configuration) {
         this.settings = HttpSettings.of(configuration);
-        this.listener = new HttpListener(bundles, configurations, felix);
+        this.listener = new HttpListener(bundles, configurations, felix, settings);
         this.connections = new ConnectionLimit(settings.bounds().connections());
         this.filter = new AccessFilter(
                 settings,
@@ -106,7 +106,7 @@ public final class Server {
                         "osgi.http.whiteboard.servlet.asyncSupported",
                         true))));
         try {
-            listener.open(settings);
+            listener.open();
         } catch (IOException | RuntimeException e) {
             // In this case, close() is never called, and the services registered here would take precedence over those
             // of the next instance.
