@@ -8,18 +8,46 @@ import java.io.UncheckedIOException;
 import java.lang.invoke.MethodType;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.WeakHashMap;
+import org.consort.Group;
+import org.consort.Registration;
 import org.consort.models.encoding.PlainEncoding;
 import org.consort.spi.Utf8;
+import org.consort.spi.replication.ValueEncoding;
 
 /** See {@link Codec#of(Class)}. */
-record BuiltInCodec<T>(Class<T> type) implements Codec<T> {
+record BuiltInCodec<T>(Class<T> type, PlainEncoding encoding) implements Codec<T> {
 
-    private static final PlainEncoding ENCODING = new PlainEncoding();
+    private static final PlainEncoding KEYS = new PlainEncoding();
+    private static final PlainEncoding VALUES = PlainEncoding.evolving(Optional.empty());
+    private static final Map<Group, PlainEncoding> WITH_FALLBACK = Collections.synchronizedMap(new WeakHashMap<>());
+
+    static <T> Codec<T> of(Class<T> type) {
+        return of(type, VALUES);
+    }
+
+    static <T> Codec<T> of(Group group, Class<T> type) {
+        return of(type, WITH_FALLBACK.getOrDefault(group, VALUES));
+    }
 
     @SuppressWarnings("unchecked") // long.class and Long.class are both a Class<Long>.
-    static <T> Codec<T> of(Class<T> type) {
-        ENCODING.check(requireNonNull(type, "type"));
-        return new BuiltInCodec<>((Class<T>) MethodType.methodType(type).wrap().returnType());
+    private static <T> Codec<T> of(Class<T> type, PlainEncoding encoding) {
+        encoding.check(requireNonNull(type, "type"));
+        return new BuiltInCodec<>((Class<T>) MethodType.methodType(type).wrap().returnType(), encoding);
+    }
+
+    /** A key is found by its bytes. So its type must not evolve, or the entries of the other version would seem to be absent. */
+    static <T> Codec<T> forKeys(Codec<T> codec) {
+        return codec instanceof BuiltInCodec<T> builtIn ? of(builtIn.type, KEYS) : codec;
+    }
+
+    static Registration registerFallback(Group group, ValueEncoding fallback) {
+        PlainEncoding encoding = PlainEncoding.evolving(Optional.of(fallback));
+        WITH_FALLBACK.put(requireNonNull(group, "group"), encoding);
+        return () -> WITH_FALLBACK.remove(group, encoding);
     }
 
     @Override
@@ -33,7 +61,7 @@ record BuiltInCodec<T>(Class<T> type) implements Codec<T> {
         }
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
-            ENCODING.write(checked, type, out);
+            encoding.write(checked, type, out);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -53,9 +81,10 @@ record BuiltInCodec<T>(Class<T> type) implements Codec<T> {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         Object value;
         try {
-            value = ENCODING.read(in, type);
+            value = encoding.read(in, type);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(otherType(), e);
+            throw new IllegalArgumentException(
+                    "the stored bytes are not a " + type.getName() + ": " + e.getMessage(), e);
         }
         if (value == null || in.hasRemaining()) {
             throw new IllegalArgumentException(otherType());
@@ -69,7 +98,6 @@ record BuiltInCodec<T>(Class<T> type) implements Codec<T> {
     }
 
     private String otherType() {
-        return "the stored bytes are not a " + type.getName()
-                + ": use the same type for this object on all members. A record whose components may change needs a Codec";
+        return "the stored bytes are not a " + type.getName() + ": use the same type for this object on all members";
     }
 }

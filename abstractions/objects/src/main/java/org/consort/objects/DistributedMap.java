@@ -2,7 +2,6 @@ package org.consort.objects;
 
 import static java.util.Objects.requireNonNull;
 
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
@@ -11,6 +10,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.Spliterator;
@@ -21,6 +21,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.consort.Group;
 import org.consort.Registration;
@@ -54,7 +55,8 @@ import org.jspecify.annotations.Nullable;
  * {@code computeIfAbsent} trusts a local read that finds the key. Bulk operations are not atomic. If the codec can't decode the previous value,
  * {@code put}, {@code replace} and {@code remove} throw after they have written.
  *
- * <p>Keys and values are compared by their encoded bytes, and must not be null. A key has at most 8,191 bytes, and a value 1.5 MiB. The map is the
+ * <p>Keys are compared by their encoded bytes. Values are decoded, and match if they are equal or encode alike, so a class needs no {@code equals}. Neither may be null.
+ * A key has at most 8,191 bytes, and a value 1.5 MiB. The map is the
  * table {@code map.NAME} of the {@link Database}, whose limits apply: by default 1 GiB per map, and 1,024 tables ({@link Database#drop} frees one). The
  * {@linkplain org.consort.objects package} describes threads and errors.
  *
@@ -108,7 +110,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
 
     /** Returns the map of this name, with {@linkplain Codec#of(Class) built-in codecs}. */
     public static <K, V> DistributedMap<K, V> of(Group group, String name, Class<K> keyType, Class<V> valueType) {
-        return of(group, name, Codec.of(keyType), Codec.of(valueType));
+        return of(group, name, Codec.of(keyType), BuiltInCodec.of(group, valueType));
     }
 
     /**
@@ -123,7 +125,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         }
         return new DistributedMap<>(
                 Table.of(group, "map." + name),
-                requireNonNull(keys, "keys"),
+                BuiltInCodec.forKeys(requireNonNull(keys, "keys")),
                 requireNonNull(values, "values"),
                 Optional.empty(),
                 Optional.empty());
@@ -204,9 +206,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
 
     @Override
     public boolean containsValue(Object value) {
-        ByteBuffer wanted = ByteBuffer.wrap(encodeValue(value));
-        return table.scan(KeyRange.all(), Deadline.forRequest())
-                .anyMatch(row -> row.value().equals(wanted));
+        return table.scan(KeyRange.all(), Deadline.forRequest()).anyMatch(hasValue(value));
     }
 
     @Override
@@ -261,15 +261,36 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     @Override
     public boolean replace(K key, V oldValue, V newValue) {
         Key row = encode(key);
-        Transaction.Builder unchanged = transaction().ifValue(table.name(), row, encodeValue(oldValue));
-        return tryWrite(row, put(unchanged, row, encodeValue(newValue)));
+        byte[] bytes = encodeValue(newValue);
+        return writeIfValue(row, oldValue, steps -> put(steps, row, bytes));
     }
 
     @Override
     public boolean remove(Object key, Object value) {
         Key row = encode(key);
-        Transaction.Builder unchanged = transaction().ifValue(table.name(), row, encodeValue(value));
-        return tryWrite(row, unchanged.delete(table.name(), row));
+        return writeIfValue(row, value, steps -> steps.delete(table.name(), row));
+    }
+
+    /** The bytes usually match. If they don't, another version of the application may have written the same value. */
+    private boolean writeIfValue(Key key, Object value, UnaryOperator<Transaction.Builder> write) {
+        byte[] expected = encodeValue(value);
+        while (!tryWrite(key, write.apply(transaction().ifValue(table.name(), key, expected)))) {
+            // The replica now has the write that broke the condition.
+            Optional<Row> same = table.get(key, Deadline.forRequest()).filter(hasValue(value));
+            if (same.isEmpty()) {
+                return false;
+            }
+            expected = Table.bytes(same.get());
+        }
+        return true;
+    }
+
+    private Predicate<Row> hasValue(Object wanted) {
+        byte[] bytes = encodeValue(wanted);
+        return row -> {
+            V stored = value(row);
+            return Objects.deepEquals(wanted, stored) || Arrays.equals(bytes, encodeValue(stored));
+        };
     }
 
     @Override
@@ -437,7 +458,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
             public boolean contains(Object other) {
                 return other instanceof Entry<?, ?> entry
                         && table.get(encode(entry.getKey()), Deadline.forRequest())
-                                .filter(row -> row.value().equals(ByteBuffer.wrap(encodeValue(entry.getValue()))))
+                                .filter(hasValue(entry.getValue()))
                                 .isPresent();
             }
 
@@ -464,8 +485,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
 
             @Override
             public boolean remove(Object value) {
-                ByteBuffer wanted = ByteBuffer.wrap(encodeValue(value));
-                return removeRows(row -> row.value().equals(wanted), 1);
+                return removeRows(hasValue(value), 1);
             }
 
             @Override

@@ -52,7 +52,7 @@ public final class Topic<T> {
 
     /** Returns the topic of this name, with a {@linkplain Codec#of(Class) built-in codec}. */
     public static <T> Topic<T> of(Group group, String name, Class<T> type) {
-        return of(group, name, Codec.of(type));
+        return of(group, name, BuiltInCodec.of(group, type));
     }
 
     /** Returns the topic of this name. */

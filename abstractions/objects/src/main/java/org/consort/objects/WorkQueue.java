@@ -65,7 +65,7 @@ public final class WorkQueue<T> {
 
     /** Returns the queue of this name, with a {@linkplain Codec#of(Class) built-in codec}. */
     public static <T> WorkQueue<T> of(Group group, String name, Class<T> type) {
-        return of(group, name, Codec.of(type));
+        return of(group, name, BuiltInCodec.of(group, type));
     }
 
     /** Returns the queue of this name. */

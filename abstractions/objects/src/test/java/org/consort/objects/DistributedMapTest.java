@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -194,6 +195,49 @@ class DistributedMapTest {
                     .toString()
                     .contains("Renamed"));
         }
+    }
+
+    private static final class V1 {
+        record Line(String product) {}
+
+        record Cart(String owner, int items, List<Line> lines) {}
+    }
+
+    private static final class V2 {
+        record Line(String product, long cents) {}
+
+        record Cart(int items, List<Line> lines, Optional<String> coupon, Set<String> tags) {}
+    }
+
+    @Test
+    void records_gain_and_lose_components_and_conditions_compare_values() {
+        var before = DistributedMap.of(consort.group("a"), "c", String.class, V1.Cart.class);
+        var after = DistributedMap.of(consort.group("a"), "c", String.class, V2.Cart.class);
+        before.put("k", new V1.Cart("ann", 1, List.of(new V1.Line("tea"))));
+        V2.Cart read = new V2.Cart(1, List.of(new V2.Line("tea", 0)), Optional.empty(), Set.of());
+        V2.Cart next = new V2.Cart(2, List.of(), Optional.of("x"), Set.of("new"));
+
+        assertEquals(read, after.get("k"));
+        assertTrue(after.containsValue(read) && after.entrySet().contains(Map.entry("k", read)));
+        assertFalse(after.replace("k", next, next));
+        assertTrue(after.replace("k", read, next));
+        assertFalse(before.remove("k", new V1.Cart(null, 1, List.of())));
+        assertTrue(before.remove("k", new V1.Cart(null, 2, List.of())));
+    }
+
+    @Test
+    void a_component_with_another_type_and_a_key_with_another_component_are_refused() {
+        record Wider(String owner, long items) {}
+        Group group = consort.group("a");
+        DistributedMap.of(group, "c", V1.Line.class, V1.Cart.class)
+                .put(new V1.Line("k"), new V1.Cart("ann", 1, List.of()));
+
+        var wider = DistributedMap.of(group, "c", V1.Line.class, Wider.class);
+        String message = assertThrows(IllegalArgumentException.class, () -> wider.get(new V1.Line("k")))
+                .getMessage();
+        assertTrue(message.matches(".*component 'items' of .*Wider.*"), message);
+        var otherKeys = DistributedMap.of(group, "c", V2.Line.class, V1.Cart.class);
+        assertThrows(IllegalArgumentException.class, () -> otherKeys.get(new V2.Line("k", 0)));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package org.consort.models.encoding;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Array;
 import java.lang.reflect.Type;
@@ -99,7 +98,7 @@ final class ContainerShapes {
             Set<?> set = (Set<?>) required(value);
             List<byte[]> parts = new ArrayList<>(set.size());
             for (Object each : set) {
-                parts.add(bytes(part, each));
+                parts.add(out.encode(part, each));
             }
             parts.sort(Arrays::compareUnsigned);
             out.fields().putInt(parts.size());
@@ -137,7 +136,7 @@ final class ContainerShapes {
             Map<?, ?> map = (Map<?, ?>) required(given);
             List<Pair> pairs = new ArrayList<>(map.size());
             for (Map.Entry<?, ?> each : map.entrySet()) {
-                pairs.add(new Pair(bytes(key, each.getKey()), bytes(value, each.getValue())));
+                pairs.add(new Pair(out.encode(key, each.getKey()), out.encode(value, each.getValue())));
             }
             Collections.sort(pairs, (a, b) -> Arrays.compareUnsigned(a.key(), b.key()));
             out.fields().putInt(pairs.size());
@@ -196,12 +195,6 @@ final class ContainerShapes {
         public void check(Set<Type> seen) {
             part.check(seen);
         }
-    }
-
-    private static byte[] bytes(Shape part, @Nullable Object value) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        ValueWriter.write(part, value, bytes);
-        return bytes.toByteArray();
     }
 
     private static Object required(@Nullable Object value) {

@@ -25,15 +25,24 @@ final class Fingerprint {
     private final List<Type> records = new ArrayList<>();
 
     private final boolean withConstants;
+    private final boolean isOutline;
 
-    private Fingerprint(boolean withConstants) {
+    private Fingerprint(boolean withConstants, boolean isOutline) {
+        this.isOutline = isOutline;
         this.withConstants = withConstants;
     }
 
     /** @param withConstants whether the constants of enums count. They are stored by name, so none is ever read as another */
     static int of(List<Type> types, boolean withConstants) {
-        Fingerprint fingerprint = new Fingerprint(withConstants);
+        Fingerprint fingerprint = new Fingerprint(withConstants, false);
         types.forEach(fingerprint::add);
+        return (int) fingerprint.hash.getValue();
+    }
+
+    /** A hash that ignores the components of records, and where an application's classes are declared. */
+    static int outline(Type type) {
+        Fingerprint fingerprint = new Fingerprint(false, true);
+        fingerprint.add(type);
         return (int) fingerprint.hash.getValue();
     }
 
@@ -52,6 +61,8 @@ final class Fingerprint {
         if (raw.isArray()) {
             add("[]");
             add(raw.getComponentType());
+        } else if (isOutline && Struct.isStruct(raw)) {
+            add("{}");
         } else if (records.contains(type)) {
             add("#" + records.indexOf(type));
         } else if (Struct.isStruct(raw)) {
@@ -74,7 +85,8 @@ final class Fingerprint {
                         .forEach(this::add);
             }
         } else {
-            add(SAME_ENCODING.getOrDefault(raw, raw).getName());
+            String name = SAME_ENCODING.getOrDefault(raw, raw).getName();
+            add(isOutline && !name.startsWith("java.") ? raw.getSimpleName() : name);
             if (type instanceof ParameterizedType generic) {
                 Arrays.stream(generic.getActualTypeArguments()).forEach(this::add);
             }

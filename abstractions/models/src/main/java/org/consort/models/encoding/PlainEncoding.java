@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.WeakHashMap;
 import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
@@ -36,8 +37,26 @@ public final class PlainEncoding implements ValueEncoding {
     /** A shape refers to its classes, and so to a bundle that may have been updated since. Soft references let it go when memory runs short. */
     private final Map<Type, SoftReference<Shape>> shapes = Collections.synchronizedMap(new WeakHashMap<>());
 
+    private final Shapes lookup;
+
     /** Creates the encoding. */
-    public PlainEncoding() {}
+    public PlainEncoding() {
+        this(new Shapes(false, Optional.empty()));
+    }
+
+    private PlainEncoding(Shapes lookup) {
+        this.lookup = lookup;
+    }
+
+    /**
+     * Creates an encoding for stored values, whose records may gain and lose components. It is larger, because it stores their names. Unknown components
+     * are skipped, and missing ones are empty, zero or null. A component whose type has changed is refused.
+     *
+     * @param fallback encodes the types that this class does not support, also within records. The result is canonical only if its own is
+     */
+    public static PlainEncoding evolving(Optional<ValueEncoding> fallback) {
+        return new PlainEncoding(new Shapes(true, fallback));
+    }
 
     /** A hash of the structure of these types. If it stays the same, values that were written earlier can still be read. */
     public static int fingerprint(List<Type> types) {
@@ -51,7 +70,7 @@ public final class PlainEncoding implements ValueEncoding {
 
     @Override
     public void check(Type type) {
-        Shapes.of(type).check(new HashSet<>());
+        lookup.of(type).check(new HashSet<>());
     }
 
     @Override
@@ -75,9 +94,10 @@ public final class PlainEncoding implements ValueEncoding {
         SoftReference<Shape> known = shapes.get(type);
         Shape shape = known == null ? null : known.get();
         if (shape == null) {
+            int fingerprint = lookup.isEvolving() ? Fingerprint.outline(type) : Fingerprint.of(List.of(type), false);
             shape = type == void.class || type == Void.class
-                    ? Shapes.of(type)
-                    : new WithHeader(Shapes.of(type), type.getTypeName(), Fingerprint.of(List.of(type), false));
+                    ? lookup.of(type)
+                    : new WithHeader(lookup.of(type), type.getTypeName(), fingerprint);
             shapes.put(type, new SoftReference<>(shape));
         }
         return shape;

@@ -1,17 +1,28 @@
 package org.consort.models.encoding;
 
 import java.io.IOException;
+import java.lang.reflect.Array;
 import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.consort.spi.replication.TypeArguments;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The shape of a record or DTO, part by part. It looks up the parts' shapes when it needs them first, because a record may contain itself.
  *
- * <p>The parts are stored in the order of their names, so a record may reorder its components.
+ * <p>The parts are stored in the order of their names, so a record may reorder its components. In an evolving encoding, the number of parts
+ * comes first, and each part is {@code name | outline of its type 4 | length 4 | value}. So a reader can skip the parts that it does not know.
  */
 final class RecordShape implements Shape {
 
@@ -20,9 +31,13 @@ final class RecordShape implements Shape {
     /** The positions of the parts, in the order of their names. */
     private final int[] order;
 
+    private final Shapes lookup;
+    private final Map<String, Integer> positions = new HashMap<>();
+    private final int[] outlines;
     private volatile @Nullable List<Shape> shapes;
 
-    RecordShape(Type generic) {
+    RecordShape(Type generic, Shapes lookup) {
+        this.lookup = lookup;
         this.generic = generic;
         this.struct = new Struct(generic);
         this.order = IntStream.range(0, struct.parts().size())
@@ -30,12 +45,16 @@ final class RecordShape implements Shape {
                 .sorted(Comparator.comparing(i -> struct.parts().get(i).name()))
                 .mapToInt(i -> i)
                 .toArray();
+        this.outlines = struct.parts().stream()
+                .mapToInt(part -> Fingerprint.outline(part.type()))
+                .toArray();
+        struct.parts().forEach(part -> positions.put(part.name(), positions.size()));
     }
 
     private List<Shape> shapes() {
         List<Shape> known = shapes;
         if (known == null) {
-            known = struct.parts().stream().map(part -> Shapes.of(part.type())).toList();
+            known = struct.parts().stream().map(part -> lookup.of(part.type())).toList();
             shapes = known;
         }
         return known;
@@ -57,8 +76,17 @@ final class RecordShape implements Shape {
 
         out.enter();
         List<Shape> all = shapes();
+        if (lookup.isEvolving()) {
+            out.fields().putInt(order.length);
+        }
         for (int i : order) {
-            all.get(i).write(struct.get(value, struct.parts().get(i)), out);
+            Struct.Part part = struct.parts().get(i);
+            if (lookup.isEvolving()) {
+                out.fields().putText(part.name()).putInt(outlines[i]);
+                out.bytes(out.encode(all.get(i), struct.get(value, part)));
+            } else {
+                all.get(i).write(struct.get(value, part), out);
+            }
         }
         out.leave();
     }
@@ -70,12 +98,59 @@ final class RecordShape implements Shape {
         }
 
         in.enter();
-        List<Shape> all = shapes();
-        @Nullable Object[] values = new @Nullable Object[all.size()];
-        for (int i : order) {
-            values[i] = all.get(i).read(in);
+        @Nullable Object[] values = new @Nullable Object[order.length];
+        if (lookup.isEvolving()) {
+            readByName(in, values);
+        } else {
+            for (int i : order) {
+                values[i] = shapes().get(i).read(in);
+            }
         }
         in.leave();
         return struct.create(values);
+    }
+
+    private void readByName(ValueReader in, @Nullable Object[] values) {
+        BitSet found = new BitSet();
+        int count = in.count(2 * Integer.BYTES);
+        for (int left = count; left > 0; left--) {
+            String name = in.fields.getText();
+            int outline = in.fields.getInt();
+            int length = in.count(1);
+            Integer i = positions.get(name);
+            if (i == null) {
+                in.fields.skip(length);
+            } else if (outline != outlines[i]) {
+                throw new IllegalArgumentException("the component '" + name + "' of " + generic.getTypeName()
+                        + " was written with another type: give the changed component a new name");
+            } else {
+                int end = in.fields.position() + length;
+                values[i] = shapes().get(i).read(in);
+                in.fields.check(in.fields.position() == end, "a component with a wrong length");
+                found.set(i);
+            }
+        }
+        if (found.isEmpty() && count > 0 && values.length > 0) {
+            throw new IllegalArgumentException("the value has none of the components of " + generic.getTypeName());
+        }
+        for (int i = found.nextClearBit(0); i < values.length; i = found.nextClearBit(i + 1)) {
+            values[i] = empty(TypeArguments.raw(struct.parts().get(i).type()));
+        }
+    }
+
+    /** The value of a component that the writer did not have. */
+    private static @Nullable Object empty(Class<?> type) {
+        if (type.isPrimitive()) {
+            return Array.get(Array.newInstance(type, 1), 0);
+        } else if (type.isArray()) {
+            return Array.newInstance(type.getComponentType(), 0);
+        } else if (type == Optional.class) {
+            return Optional.empty();
+        } else if (type == List.class || type == Collection.class) {
+            return new ArrayList<>();
+        } else if (type == Set.class || type == LinkedHashSet.class) {
+            return new LinkedHashSet<>();
+        }
+        return type == Map.class ? new LinkedHashMap<>() : null;
     }
 }

@@ -1,8 +1,11 @@
 package org.consort.models.encoding;
 
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,18 +13,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.consort.spi.replication.TypeArguments;
+import org.consort.spi.replication.ValueEncoding;
+import org.jspecify.annotations.Nullable;
 
-/** Finds the shape of a type. */
-final class Shapes {
-
-    private Shapes() {}
+/**
+ * Finds the shape of a type.
+ *
+ * @param isEvolving whether records are stored with the names of their components
+ * @param fallback encodes the types that have no shape of their own
+ */
+record Shapes(boolean isEvolving, Optional<ValueEncoding> fallback) {
 
     /**
      * The shape of a type.
      *
      * @throws IllegalArgumentException if values of the type can't be encoded
      */
-    static Shape of(Type type) {
+    Shape of(Type type) {
         if (type instanceof Class<?> plain) {
             return ofClass(plain);
         } else if (type instanceof ParameterizedType generic) {
@@ -33,25 +41,25 @@ final class Shapes {
         return of(TypeArguments.of(type).resolve(type));
     }
 
-    private static Shape ofClass(Class<?> type) {
+    private Shape ofClass(Class<?> type) {
         Optional<Shape> scalar = ScalarShapes.of(type);
         if (scalar.isPresent()) {
             return scalar.get();
         } else if (Struct.isStruct(type)) {
-            return new RecordShape(type);
+            return new RecordShape(type, this);
         } else if (type.isArray()) {
             return ContainerShapes.array(type.getComponentType(), of(type.getComponentType()));
         }
-        throw unsupported(
+        return other(
                 type,
-                "use primitives, String, byte[], enums, records, DTOs, Optional, List, Set or Map with type arguments, arrays of these, or java.time");
+                "use primitives, String, byte[], enums, records, classes with only public fields, Optional, List, Set or Map with type arguments, arrays of these, or java.time");
     }
 
-    private static Shape ofGeneric(ParameterizedType type) {
+    private Shape ofGeneric(ParameterizedType type) {
         Class<?> raw = TypeArguments.raw(type);
         Type[] arguments = type.getActualTypeArguments();
         if (Struct.isStruct(raw)) {
-            return new RecordShape(type);
+            return new RecordShape(type, this);
         } else if (raw == Optional.class) {
             return ContainerShapes.optional(of(arguments[0]));
         } else if (raw == List.class || raw == Collection.class) {
@@ -61,11 +69,31 @@ final class Shapes {
         } else if (raw == Map.class) {
             return ContainerShapes.map(of(arguments[0]), of(arguments[1]));
         }
-        throw unsupported(type, "the supported generic types are Optional, List, Set, Map and records");
+        return other(type, "the supported generic types are Optional, List, Set, Map and records");
     }
 
-    static IllegalArgumentException unsupported(Type type, String instead) {
-        return new IllegalArgumentException("type " + type.getTypeName() + " can't be encoded: " + instead
-                + "; or supply your own encoding or codec");
+    private Shape other(Type type, String instead) {
+        ValueEncoding encoding = fallback.orElseThrow(() -> new IllegalArgumentException("type " + type.getTypeName()
+                + " can't be encoded: " + instead + "; or supply your own encoding or codec"));
+        return new ScalarShapes.Boxed(new Foreign(type, encoding));
+    }
+
+    private record Foreign(Type type, ValueEncoding encoding) implements Shape {
+        @Override
+        public void write(@Nullable Object value, ValueWriter out) throws IOException {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            encoding.write(value, type, bytes);
+            out.bytes(bytes.toByteArray());
+        }
+
+        @Override
+        public @Nullable Object read(ValueReader in) {
+            return encoding.read(ByteBuffer.wrap(in.fields.getBytes(Integer.MAX_VALUE)), type);
+        }
+
+        @Override
+        public void check(Set<Type> seen) {
+            encoding.check(type);
+        }
     }
 }

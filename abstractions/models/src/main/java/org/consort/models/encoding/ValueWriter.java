@@ -1,5 +1,6 @@
 package org.consort.models.encoding;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import org.consort.models.ByteStreamWriter;
@@ -23,6 +24,16 @@ final class ValueWriter {
         ValueWriter writer = new ValueWriter(stream);
         shape.write(value, writer);
         writer.out.drain();
+    }
+
+    /** Encodes a part of the current value separately. */
+    byte[] encode(Shape shape, @Nullable Object value) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        ValueWriter nested = new ValueWriter(bytes);
+        nested.depth = depth;
+        shape.write(value, nested);
+        nested.out.drain();
+        return bytes.toByteArray();
     }
 
     void enter() {
