@@ -25,7 +25,8 @@ data:
     security = encrypted:k1
     security.secrets = ${env:CONSORT_HOME}/secrets/group
   org.consort.http.cfg: |
-    host = ${env:POD_IP}
+    # All addresses, because 'kubectl port-forward' connects to the pod's loopback address.
+    host = 0.0.0.0
     port = 7880
     credentials = ${env:CONSORT_HOME}/secrets/http
 ---
@@ -41,6 +42,16 @@ spec:
   selector: {app.kubernetes.io/name: consort}
   ports:
     - {name: group, port: 7800}
+---
+# For HTTP clients. It has only the pods that are ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: consort-http
+  labels: {app.kubernetes.io/name: consort}
+spec:
+  selector: {app.kubernetes.io/name: consort}
+  ports:
     - {name: http, port: 7880}
 ---
 apiVersion: policy/v1
@@ -80,9 +91,16 @@ spec:
         runAsGroup: 10001
         fsGroup: 10001
         seccompProfile: {type: RuntimeDefault}
+      # Two of three pods on one machine would block the group when it fails. So this needs three machines.
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {app.kubernetes.io/name: consort}
       topologySpreadConstraints:
         - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
+          topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {app.kubernetes.io/name: consort}

@@ -121,7 +121,10 @@ class DeploymentTest {
     private void mount(KubernetesManifest manifest, String net) throws IOException {
         Path config = Files.createDirectories(folder.resolve("config"));
         for (Map.Entry<?, ?> file : ((Map<?, ?>) manifest.get("ConfigMap", "data")).entrySet()) {
-            Files.writeString(config.resolve((String) file.getKey()), (String) file.getValue());
+            // These pods share one network stack.
+            Files.writeString(
+                    config.resolve((String) file.getKey()),
+                    ((String) file.getValue()).replace("0.0.0.0", "${env:POD_IP}"));
         }
         Path secrets = Files.createDirectories(folder.resolve("secrets"));
         Files.writeString(secrets.resolve("group"), "k1 = " + TOKEN + "\n");
@@ -152,10 +155,9 @@ class DeploymentTest {
         assertEquals("None", manifest.get("Service", "spec", "clusterIP"));
         assertEquals(manifest.get("Service", "metadata", "name"), manifest.get("StatefulSet", "spec", "serviceName"));
         assertEquals("Parallel", manifest.get("StatefulSet", "spec", "podManagementPolicy"));
-        for (int i = 0; i < 2; i++) {
-            String name = (String) manifest.get("Service", "spec", "ports", i, "name");
-            assertEquals(manifest.port(name), manifest.get("Service", "spec", "ports", i, "port"));
-        }
+        assertEquals(manifest.port("group"), manifest.get("Service", "spec", "ports", 0, "port"));
+        assertEquals(manifest.port("http"), manifest.get("Service/consort-http", "spec", "ports", 0, "port"));
+        assertEquals(labels, manifest.get("Service/consort-http", "spec", "selector"));
         String group = (String) manifest.get("ConfigMap", "data", "org.consort.group-main.cfg");
         Matcher quorum = Pattern.compile("found.quorum = (\\d+)").matcher(group);
         assertTrue(quorum.find());

@@ -22,10 +22,12 @@ final class KubernetesManifest {
                 .forEach(objects::add);
     }
 
-    /** What stands at a path below the object of this kind; numbers are places in lists. */
+    /** What stands at a path below the object 'consort' of this kind, or below {@code KIND/NAME}; numbers are places in lists. */
     Object get(String kind, Object... path) {
+        String wanted = kind.contains("/") ? kind : kind + "/consort";
         List<Object> found = objects.stream()
-                .filter(each -> kind.equals(((Map<?, ?>) each).get("kind")))
+                .filter(each -> each instanceof Map<?, ?> object
+                        && wanted.equals(object.get("kind") + "/" + ((Map<?, ?>) object.get("metadata")).get("name")))
                 .toList();
         assertEquals(1, found.size(), kind);
         Object at = found.get(0);
