@@ -55,6 +55,19 @@
       <scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <!-- Boot 3 has Jackson 2, and Boot 4 has Jackson 3. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>3.1.4</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- The compiler reads the annotations of the Actuator's and Spring's classes. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

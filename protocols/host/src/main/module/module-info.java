@@ -2,6 +2,7 @@ module org.consort.host {
     requires org.consort.api;
     requires org.slf4j;
     requires java.management;
+    requires static java.naming;
     requires static jdk.management;
     requires static jdk.jfr;
     requires static org.jspecify;

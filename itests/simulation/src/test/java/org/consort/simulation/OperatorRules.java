@@ -41,7 +41,6 @@ import org.consort.testkit.sim.VirtualClock;
  */
 final class OperatorRules {
     private static final Pattern WRITE = Pattern.compile("w\\d{5}");
-    private static final long WRITE_GAP_NANOS = 200 * VirtualClock.MILLI;
 
     /** Five seconds, and two ticks in which the member can notice that. */
     private static final long UNSERVED_NANOS = 5_100 * VirtualClock.MILLI;
@@ -81,6 +80,7 @@ final class OperatorRules {
     }
 
     private final VirtualClock clock;
+    private final long writeGapNanos;
     private final Map<SimMachine, Client> clients = new HashMap<>();
     private final Set<String> acknowledged = new TreeSet<>();
 
@@ -94,7 +94,8 @@ final class OperatorRules {
     private boolean promises = true;
     private boolean isWriting = true;
 
-    OperatorRules(VirtualClock clock) {
+    OperatorRules(VirtualClock clock, long writeGapMillis) {
+        this.writeGapNanos = writeGapMillis * VirtualClock.MILLI;
         this.clock = clock;
     }
 
@@ -115,7 +116,7 @@ final class OperatorRules {
         }
         checkHonest(machine, client, now);
         if (isWriting && !isPaused && now >= client.nextWriteNanos) {
-            client.nextWriteNanos = now + WRITE_GAP_NANOS;
+            client.nextWriteNanos = now + writeGapNanos;
             machine.execute(() -> write(machine, client));
         }
     }
@@ -234,6 +235,11 @@ final class OperatorRules {
     void excuseLosses() {
         promises = false;
         promised.clear();
+    }
+
+    /** What the running processes have had must be served. A rescue file is not enough. */
+    void promiseHeld() {
+        held.values().forEach(promised::addAll);
     }
 
     /** The writes that a backup which begins now must have. */

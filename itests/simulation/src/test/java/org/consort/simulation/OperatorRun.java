@@ -3,6 +3,7 @@ package org.consort.simulation;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -120,7 +121,7 @@ final class OperatorRun {
         this.random = new SeededRandom(seed ^ 0x0BE7);
         this.site = site;
         this.clock = site.clock();
-        this.rules = new OperatorRules(clock);
+        this.rules = new OperatorRules(clock, 200);
         this.stack = List.of(RING, QUORUM, DURABLE).get(Math.floorMod(seed, 3));
         this.policy = stack.equals(RING) && random.chance(0.3) ? View.Policy.LAST_SURVIVOR : View.Policy.MAJORITY;
     }
@@ -145,7 +146,7 @@ final class OperatorRun {
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError(
                         "seed " + seed + ": " + e.getMessage() + "\n  " + String.join("\n  ", run.story)
-                                + run.describe(),
+                                + describe(run.all),
                         e);
             }
         }
@@ -634,8 +635,8 @@ final class OperatorRun {
         return machines.stream().map(SimMachine::name).toList();
     }
 
-    private String describe() {
-        return all.stream()
+    static String describe(Collection<SimMachine> machines) {
+        return machines.stream()
                 .flatMap(machine -> machine.group().stream())
                 .map(group -> "\n  " + group.self() + " " + group.state() + " "
                         + group.status().view().map(View::members).orElse(List.of()) + " "

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.consort.Group;
 import org.consort.GroupListener;
+import org.consort.GroupSettings;
 import org.consort.View;
 import org.consort.host.base.runtime.JvmEnvironment;
 import org.junit.jupiter.api.Tag;
@@ -176,6 +177,26 @@ class DiscoveryTest {
         refused("Remove the setting", List.of("at-a"), "2");
     }
 
+    @Test
+    void the_lookups_say_who_exists_only_where_that_is_safe() {
+        GroupSettings pods = new TestCluster()
+                .settings
+                .seeds("dns:all:1")
+                .with("found.quorum", "2")
+                .with("unlisted.timeout.ms", "60000");
+        Map.of(
+                        "6 times", pods.with("unlisted.timeout.ms", "1"),
+                        "policy=majority", pods.with("policy", "last-survivor"),
+                        "looked up", pods.seeds("at-a").with("found.quorum", "0"))
+                .forEach((because, settings) -> {
+                    TestCluster cluster = new TestCluster();
+                    cluster.settings = settings;
+                    String said = assertThrows(IllegalArgumentException.class, () -> cluster.start("a"))
+                            .getMessage();
+                    assertTrue(said.contains(because), said);
+                });
+    }
+
     private static void refused(String because, List<String> seeds, String quorum) {
         TestCluster cluster = new TestCluster();
         cluster.settings = cluster.settings.seeds(seeds.toArray(new String[0]));
@@ -190,8 +211,8 @@ class DiscoveryTest {
     @Test
     void a_real_name_leads_to_numbers() throws Exception {
         try (JvmEnvironment jvm = new JvmEnvironment("a", Path.of("target"), false)) {
-            assertTrue(jvm.addressesOf("localhost").contains("127.0.0.1"));
-            assertThrows(UnknownHostException.class, () -> jvm.addressesOf("no-such-host.invalid"));
+            assertTrue(jvm.addressesOf("localhost", "7800", false).contains("127.0.0.1:7800"));
+            assertThrows(UnknownHostException.class, () -> jvm.addressesOf("no-such-host.invalid", "7800", false));
         }
     }
 }

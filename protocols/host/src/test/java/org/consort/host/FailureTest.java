@@ -212,6 +212,19 @@ class FailureTest {
     }
 
     @Test
+    void a_member_that_has_no_memory_to_end_applies_nothing_more_and_ends_later() {
+        TestCluster cluster = new TestCluster("a", "b", "c");
+        cluster.startAll("a", "b", "c");
+        List<String> applied = cluster.history("c").entries;
+        cluster.submit("a", "full heap at c");
+        cluster.submit("a", "later");
+        cluster.awaitTogether("a", "b");
+
+        assertEquals(Group.State.LEFT, cluster.group("c").state());
+        assertEquals(List.of("full heap at c"), applied);
+    }
+
+    @Test
     void a_model_that_throws_at_one_of_two_members_is_reported_at_both_and_the_other_continues() {
         for (String failing : List.of("a", "b")) {
             String other = failing.equals("a") ? "b" : "a";

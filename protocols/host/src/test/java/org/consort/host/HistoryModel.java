@@ -138,11 +138,28 @@ final class HistoryModel implements StateMachine {
         if (text.startsWith("eject ")) {
             eject(text.split(" "));
         }
+        if (text.equals("full heap at " + context.group().self().name())) {
+            throw new HeapFull();
+        }
         if (text.equals("boom")
                 || text.equals("boom at " + context.group().self().name())) {
             throw new IllegalStateException("planted");
         }
         return entry.isLocal() ? ByteBuffer.wrap(("#" + entries.size()).getBytes(StandardCharsets.UTF_8)) : NOTHING;
+    }
+
+    /** There is no memory to describe it at first. */
+    private static final class HeapFull extends OutOfMemoryError {
+        private static final long serialVersionUID = 1L;
+        private int failures = 3;
+
+        @Override
+        public String toString() {
+            if (failures-- > 0) {
+                throw this;
+            }
+            return "planted";
+        }
     }
 
     /** "eject c" is for all members, "eject c but b" for all but b. */

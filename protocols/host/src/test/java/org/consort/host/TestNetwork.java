@@ -248,8 +248,8 @@ final class TestNetwork {
         }
 
         @Override
-        public List<String> addressesOf(String host) throws IOException {
-            return names.look(node, host);
+        public List<String> addressesOf(String host, String port, boolean isFresh) throws IOException {
+            return names.look(node, host).stream().map(ip -> ip + ":" + port).toList();
         }
 
         @Override

@@ -2,8 +2,10 @@ package org.consort.testkit.sim;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.consort.testkit.check.History;
 
 /** What the simulated processes of one {@link ClusterSim} share: time, network, randomness, and who listens at which address. */
@@ -17,6 +19,9 @@ final class SimContext {
     final SimNetwork network;
     final History history;
     final Trace trace;
+    /** See {@link SimSite#setNameServer}. */
+    Function<String, Optional<List<String>>> nameServer = node -> Optional.empty();
+
     private final Map<String, SimProcess> processes = new LinkedHashMap<>();
     private final Map<String, Long> clocksBehind = new HashMap<>();
 

@@ -12,7 +12,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -236,10 +235,6 @@ final class SimDisk implements Disk {
         file.bytes[at] ^= (byte) (1 << random.below(8));
         isDamaged = true;
         return true;
-    }
-
-    void flip(String name) {
-        Objects.requireNonNull(files.get(name)).bytes[0] ^= 1;
     }
 
     /** An operator moves the directory away. */

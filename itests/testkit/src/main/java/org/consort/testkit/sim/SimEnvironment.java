@@ -95,8 +95,8 @@ final class SimEnvironment implements Environment {
     }
 
     @Override
-    public List<String> addressesOf(String host) throws UnknownHostException {
-        throw new UnknownHostException(host);
+    public List<String> addressesOf(String host, String port, boolean isFresh) throws UnknownHostException {
+        return process.context().nameServer.apply(process.name()).orElseThrow(() -> new UnknownHostException(host));
     }
 
     @Override

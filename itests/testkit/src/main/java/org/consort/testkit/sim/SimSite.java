@@ -6,7 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.testkit.check.History;
@@ -49,6 +51,11 @@ public final class SimSite implements AutoCloseable {
                 name,
                 same -> new SimMachine(
                         name, context, new SimDisk(context.random.split(), files.resolve(name)), protocols, models));
+    }
+
+    /** Answers lookups of {@code dns:} seeds. The function gets the name of the asking node, and returns addresses, or nothing if the lookup fails. */
+    public void setNameServer(Function<String, Optional<List<String>>> server) {
+        context.nameServer = server;
     }
 
     /** Drops all frames between two machines, until the result is run. */

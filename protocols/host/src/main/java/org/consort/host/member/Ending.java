@@ -55,6 +55,8 @@ final class Ending {
         boolean restoring = parts.joiner.isRestoring();
         List<String> addresses = new ArrayList<>(parts.peers.addresses());
         addresses.addAll(end == End.MOVED ? parts.search.addresses() : List.of());
+        // They are left over if there was no memory for an earlier attempt.
+        closingSteps.clear();
         settleState(end);
         // On another thread, it can't be sure: the group's thread may enter a view at this moment.
         if (context.isJoining()
@@ -63,12 +65,11 @@ final class Ending {
             parts.crashReports.announceGivingUp();
         }
         boolean hasLeft = context.isServing() && announceEnd(end, why);
-        context.enter(Phase.ENDED);
-        LOG.info("group={} member={} ends={} why=\"{}\"", context.name(), context.self(), end, why);
-        context.executors().callbacks().execute(parts.submissions.close(why));
         Runnable last = () -> stopModels(end, why, addresses, now);
         Collections.addAll(
                 closingSteps,
+                () -> LOG.info("group={} member={} ends={} why=\"{}\"", context.name(), context.self(), end, why),
+                () -> context.executors().callbacks().execute(parts.submissions.close(why)),
                 parts.joiner::close,
                 parts.sponsor::close,
                 parts.retention::close,
@@ -85,6 +86,7 @@ final class Ending {
                 parts.paths::close,
                 // The machines of the next incarnation are created when nothing works on these any more.
                 restoring ? () -> context.executors().transfer().execute(last) : last);
+        context.enter(Phase.ENDED);
         runClosingSteps();
     }
 
@@ -94,12 +96,20 @@ final class Ending {
             try {
                 closingSteps.remove().run();
             } catch (Exception | Error e) {
-                LOG.error(
-                        "CONSORT-H107 group={} member={} failed to shut down cleanly",
-                        context.name(),
-                        context.self(),
-                        e);
+                logUnclean(e);
             }
+        }
+    }
+
+    private void logUnclean(Throwable cause) {
+        try {
+            LOG.error(
+                    "CONSORT-H107 group={} member={} failed to shut down cleanly",
+                    context.name(),
+                    context.self(),
+                    cause);
+        } catch (OutOfMemoryError again) {
+            // The remaining steps matter more.
         }
     }
 

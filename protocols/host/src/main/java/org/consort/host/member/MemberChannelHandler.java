@@ -91,7 +91,7 @@ public final class MemberChannelHandler implements ChannelHandler {
     public void frame(MemberId from, Slab slab, int offset, int length) {
         LocalMember to = local;
         NetworkPath on = path;
-        if (to == null || on == null || to.context().hasEnded()) {
+        if (to == null || on == null || isOver(to)) {
             return;
         }
         try {
@@ -100,7 +100,7 @@ public final class MemberChannelHandler implements ChannelHandler {
             host.counters().add(Count.FRAMES_BAD);
             LOG.debug("group={} from={} bad frame: {}", to.context().name(), from, e.getMessage());
         } catch (Exception | Error e) {
-            failed(to, "a frame from " + from, e);
+            to.context().fail("a frame", e);
         }
     }
 
@@ -111,7 +111,7 @@ public final class MemberChannelHandler implements ChannelHandler {
 
     @Override
     public void linkDown(MemberId peer, String why) {
-        handle("a broken link to ", peer, PeerLoss.LINK);
+        handle("a broken outgoing link", peer, PeerLoss.LINK);
     }
 
     @Override
@@ -121,7 +121,7 @@ public final class MemberChannelHandler implements ChannelHandler {
 
     @Override
     public void inboundDown(MemberId peer, String why) {
-        handle("a broken link from ", peer, PeerLoss.INBOUND);
+        handle("a broken incoming link", peer, PeerLoss.INBOUND);
     }
 
     @Override
@@ -129,7 +129,7 @@ public final class MemberChannelHandler implements ChannelHandler {
         LocalMember to = local;
         NetworkPath on = path;
         if (to != null && on != null && to.links.isNewCrash(peer, on, evidence)) {
-            handle("the crash of ", peer, evidence == CrashEvidence.PORT_CLOSED ? PeerLoss.PORT : PeerLoss.INCARNATION);
+            handle("a crash", peer, evidence == CrashEvidence.PORT_CLOSED ? PeerLoss.PORT : PeerLoss.INCARNATION);
         }
     }
 
@@ -144,7 +144,7 @@ public final class MemberChannelHandler implements ChannelHandler {
 
     private void handle(String what, MemberId peer, PeerLoss loss) {
         LocalMember to = local;
-        if (to == null || to.context().hasEnded()) {
+        if (to == null || isOver(to)) {
             return;
         }
         try {
@@ -152,7 +152,7 @@ public final class MemberChannelHandler implements ChannelHandler {
             to.links.lost(peer, path(), loss);
             to.dutyCycle.end();
         } catch (Exception | Error e) {
-            failed(to, what + peer, e);
+            to.context().fail(what, e);
         }
     }
 
@@ -210,7 +210,7 @@ public final class MemberChannelHandler implements ChannelHandler {
 
     private void handle(String what, Event event) {
         LocalMember to = local;
-        if (to == null || to.context().hasEnded()) {
+        if (to == null || isOver(to)) {
             return;
         }
         try {
@@ -219,25 +219,11 @@ public final class MemberChannelHandler implements ChannelHandler {
         } catch (MalformedException e) {
             host.counters().add(Count.FRAMES_BAD);
         } catch (Exception | Error e) {
-            failed(to, what, e);
+            to.context().fail(what, e);
         }
     }
 
-    private static void failed(LocalMember to, String what, Throwable e) {
-        LOG.error(
-                "CONSORT-H104 group={} member={} failed to handle {}",
-                to.context().name(),
-                to.context().self(),
-                what,
-                e);
-        try {
-            to.context().finish(End.FAILED, what + " could not be handled: " + e);
-        } catch (Exception | Error second) {
-            LOG.error(
-                    "CONSORT-H107 group={} member={} failed to shut down cleanly",
-                    to.context().name(),
-                    to.context().self(),
-                    second);
-        }
+    private static boolean isOver(LocalMember member) {
+        return member.context().hasEnded() || member.context().retriesFailure();
     }
 }

@@ -2,6 +2,7 @@ package org.consort.host.member;
 
 import java.util.Collection;
 import java.util.Optional;
+import java.util.Set;
 import org.consort.MemberId;
 import org.consort.host.admission.discovery.GroupSearch;
 import org.consort.host.admission.join.AdmissionPolicy;
@@ -160,7 +161,7 @@ final class Parts {
         replicas = new Replicas(context, state, membership, models, peerLinks, admission::refusal);
         recovery =
                 new GroupRecovery(context, state, retained, membership, models, storage, peerLinks, replicas, redirect);
-        remainingCopies = new RemainingCopies(context, state, retained, peerLinks, upcalls);
+        remainingCopies = new RemainingCopies(context, state, retained, peerLinks, search.listing(), upcalls);
         joiner = new Joiner(
                 context, state, retained, membership, models, peerLinks, search, recovery, crashReports, redirect);
         retention = new LogRetention(context, state, peerLinks);
@@ -236,9 +237,15 @@ final class Parts {
         if (state.isDurable()) {
             return replicas.forceAdvice();
         }
+        ForceAdvice force = new ForceAdvice(context.name(), state.namedStack());
+        if (search.listing().isEnabled()) {
+            String doubt = remainingCopies.doubt();
+            return ". The group continues by itself"
+                    + (doubt.isEmpty() ? " once all listed nodes have answered" : ", but " + doubt) + ". "
+                    + force.text(Set.of(), Set.of());
+        }
         return ". " + crashReports.missingReports()
-                + new ForceAdvice(context.name(), state.namedStack())
-                        .text(remainingCopies.withoutFiles(), remainingCopies.unheard());
+                + force.text(remainingCopies.withoutFiles(), remainingCopies.unheard());
     }
 
     private boolean hasSponsor() {

@@ -232,8 +232,13 @@ final class Upcalls implements Parts.Calls {
     }
 
     @Override
-    public void onLastRound() {
+    public void recallJoiners() {
         parts().sponsor.close();
+    }
+
+    @Override
+    public void onlyMembersExist() {
+        parts().crashReports.missingHaveEnded();
     }
 
     @Override

@@ -3,16 +3,24 @@ package org.consort.spring.boot;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
 import org.consort.Group;
+import org.consort.NotExecutedException;
 import org.consort.Registration;
 import org.consort.objects.LeaderElection;
 import org.consort.objects.Lease;
+import org.consort.spi.ThreadRole;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,13 +45,23 @@ import org.springframework.util.ReflectionUtils;
 final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
 
     private static final Logger LOG = LoggerFactory.getLogger(Candidates.class);
+    private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final ConfigurableApplicationContext context;
     private final Map<String, Candidate> candidates = new ConcurrentHashMap<>();
     private final SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("consort-withdrawal-");
+    private final Duration timeout;
+
+    /** The scheduled methods whose last call has given up. */
+    private final Map<Method, Skipped> skipped = new ConcurrentHashMap<>();
+
+    /** Whether this thread calls the listeners of a {@link LeadershipEvent}, for which the election waits. */
+    private final ThreadLocal<Boolean> isAnnouncing = ThreadLocal.withInitial(() -> false);
+
     private volatile boolean isRunning;
 
-    Candidates(ConfigurableApplicationContext context) {
+    Candidates(ConfigurableApplicationContext context, Duration timeout) {
+        this.timeout = timeout;
         this.context = context;
         threads.setDaemon(true);
     }
@@ -83,19 +101,59 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
     }
 
     private Candidate candidate(String election) {
-        return candidates.computeIfAbsent(election, Candidate::new);
+        return candidates.computeIfAbsent(resolve(election), Candidate::new);
     }
 
-    /** Proceeds with a call if this instance leads. */
-    void callIfLeader(String election, MethodInvocation invocation) throws Throwable {
+    private String resolve(String election) {
+        return context.getEnvironment().resolveRequiredPlaceholders(election);
+    }
+
+    /** Proceeds with a call if this instance leads, or comes to lead while nobody does. */
+    void callIfLeader(Method method, MethodInvocation invocation) throws Throwable {
+        String election =
+                resolve(Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, IfLeader.class))
+                        .value());
         Candidate candidate = candidates.get(election);
         if (candidate == null && isRunning) {
-            throw new IllegalStateException("the election '" + election + "' of " + invocation.getMethod()
+            throw new IllegalStateException("the election '" + election + "' of " + method
                     + " was not known at the start: declare the bean with its class, or don't make it lazy");
         }
-        Term term = candidate == null ? null : candidate.term;
-        if (term != null) {
-            term.call(invocation);
+        Skipped last = skipped.remove(method);
+        boolean isRepeated = last != null && System.nanoTime() - last.nanos() < timeout.toNanos();
+        if (candidate != null && candidate.call(invocation, isRepeated ? 0 : timeout.toNanos())) {
+            return;
+        }
+        long now = System.nanoTime();
+        if (last != null && now - last.warnedNanos() < WARNING_NANOS) {
+            skipped.put(method, new Skipped(now, last.warnedNanos()));
+            return;
+        } else if (isScheduled(method)) {
+            skipped.put(method, new Skipped(now, now));
+        }
+        LOG.warn(
+                "CONSORT-B102 calls of {} are skipped, because no instance is known to lead the election '{}': {}",
+                ClassUtils.getQualifiedMethodName(method),
+                election,
+                candidate == null || !isRunning
+                        ? "the application is starting or stopping"
+                        : "this node is " + candidate.group.state() + " " + candidate.group.stateDetail());
+    }
+
+    private static boolean isScheduled(Method method) {
+        return !AnnotatedElementUtils.findMergedRepeatableAnnotations(method, Scheduled.class)
+                .isEmpty();
+    }
+
+    /** Returns false at the deadline, or after an interrupt. */
+    private static boolean await(CompletableFuture<Void> change, long endNanos) {
+        try {
+            change.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        } catch (ExecutionException | TimeoutException e) {
+            return false;
         }
     }
 
@@ -118,6 +176,7 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
 
     private CompletableFuture<Void> withdraw() {
         isRunning = false;
+        candidates.values().forEach(Candidate::changed);
         return CompletableFuture.allOf(candidates.values().stream()
                 .map(candidate -> CompletableFuture.runAsync(candidate.registration::close, threads))
                 .toArray(CompletableFuture<?>[]::new));
@@ -128,17 +187,62 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
         return isRunning;
     }
 
+    private record Skipped(long nanos, long warnedNanos) {}
+
     private final class Candidate {
 
         private final String name;
+        private final Group group;
         private final LeaderElection election;
         private LeaderElection.@Nullable Task task;
         private volatile @Nullable Term term;
         private volatile Registration registration = () -> {};
 
+        /** Completes when it is worth checking again who leads. */
+        private final AtomicReference<CompletableFuture<Void>> change =
+                new AtomicReference<>(new CompletableFuture<>());
+
         Candidate(String name) {
             this.name = name;
-            this.election = LeaderElection.of(context.getBean(Group.class), name);
+            this.group = context.getBean(Group.class);
+            this.election = LeaderElection.of(group, name);
+        }
+
+        /** Returns false if no instance has led within this time. */
+        boolean call(MethodInvocation invocation, long waitNanos) throws Throwable {
+            long endNanos = System.nanoTime() + waitNanos;
+            while (true) {
+                CompletableFuture<Void> next = Objects.requireNonNull(change.get());
+                Term current = term;
+                if (current != null && current.call(invocation) || isLedElsewhere()) {
+                    return true;
+                }
+                if (!mayWait(current) || !await(next, endNanos)) {
+                    return false;
+                }
+            }
+        }
+
+        private boolean isLedElsewhere() {
+            try {
+                return election.leader()
+                        .filter(leader -> !leader.equals(group.self()))
+                        .isPresent();
+            } catch (NotExecutedException hasJustLeft) {
+                return false;
+            }
+        }
+
+        private boolean mayWait(@Nullable Term last) {
+            return isRunning
+                    && group.state() != Group.State.LEFT
+                    && (last == null || !last.isInCall())
+                    && !isAnnouncing.get()
+                    && Stream.of(ThreadRole.values()).noneMatch(ThreadRole::isCurrent);
+        }
+
+        void changed() {
+            Objects.requireNonNull(change.getAndSet(new CompletableFuture<>())).complete(null);
         }
 
         void setTask(Object bean, Method method) {
@@ -151,8 +255,7 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
                     || AnnotatedElementUtils.hasAnnotation(type, Async.class)
                     || AnnotatedElementUtils.hasAnnotation(method, EventListener.class)
                     || isLifecycleCallback(method, type)
-                    || !AnnotatedElementUtils.findMergedRepeatableAnnotations(method, Scheduled.class)
-                            .isEmpty()) {
+                    || isScheduled(method)) {
                 throw new IllegalStateException("@Leader " + method
                         + " would run without leadership: it must not be a lifecycle callback,"
                         + " and @Scheduled, @Async and @EventListener need @IfLeader instead");
@@ -172,7 +275,9 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
         void start() {
             CompletableFuture<Void> withdrawn = new CompletableFuture<>();
             Registration running = election.run(lease -> lead(lease, withdrawn));
+            Registration watching = election.listen(leader -> changed());
             registration = () -> {
+                watching.close();
                 withdrawn.complete(null);
                 running.close();
             };
@@ -190,6 +295,7 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
             try {
                 announce(true, lease);
                 term = current;
+                changed();
                 if (task != null && lease.isValid() && !withdrawn.isDone()) {
                     task.run(lease);
                 }
@@ -204,7 +310,12 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
 
         private void announce(boolean isLeader, Lease lease) {
             LOG.info("This instance {} the election '{}'", isLeader ? "leads" : "no longer leads", name);
-            context.publishEvent(new LeadershipEvent(name, isLeader, lease));
+            isAnnouncing.set(true);
+            try {
+                context.publishEvent(new LeadershipEvent(name, isLeader, lease));
+            } finally {
+                isAnnouncing.remove();
+            }
         }
     }
 }

@@ -8,6 +8,7 @@ import org.consort.Node;
 import org.consort.micrometer.ConsortMetrics;
 import org.consort.shedlock.ConsortLockProvider;
 import org.consort.spring.integration.ConsortLockRegistry;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
@@ -15,8 +16,10 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -54,8 +57,20 @@ public class ConsortAutoConfiguration {
     }
 
     @Bean
-    Candidates consortCandidates(ConfigurableApplicationContext context) {
-        return new Candidates(context);
+    @Lazy(false)
+    Liveness consortLiveness(
+            Groups groups, ApplicationEventPublisher events, ObjectProvider<ApplicationAvailability> availability) {
+        return new Liveness(groups.all(), events, availability);
+    }
+
+    @Bean
+    static JsonFallback consortJsonFallback(BeanFactory beans) {
+        return new JsonFallback(beans);
+    }
+
+    @Bean
+    Candidates consortCandidates(ConfigurableApplicationContext context, ConsortProperties properties) {
+        return new Candidates(context, properties.leaderTimeout());
     }
 
     @Bean

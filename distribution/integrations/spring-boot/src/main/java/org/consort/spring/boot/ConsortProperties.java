@@ -2,6 +2,7 @@ package org.consort.spring.boot;
 
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,25 +40,31 @@ final class ConsortProperties {
     private final Values values;
     private final Map<String, String> group = new TreeMap<>();
     private final boolean isLocal;
+    private final String application;
 
     record Values(
             @Nullable Boolean local,
             @DefaultValue("") String data,
+            @DefaultValue LeaderValues leader,
             @DefaultValue NodeValues node,
             @DefaultValue Map<String, String> group,
             @DefaultValue Map<String, Map<String, String>> transports) {}
+
+    record LeaderValues(@DefaultValue("30s") Duration timeout) {}
 
     record NodeValues(
             @DefaultValue("") String name, @DefaultValue Map<String, String> properties) {}
 
     ConsortProperties(Environment environment) {
         Binder binder = Binder.get(environment);
+        application = environment.getProperty("spring.application.name", "").strip();
         values = binder.bindOrCreate(
                 "consort",
                 Bindable.of(Values.class),
                 new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter()));
         isLocal = Objects.requireNonNullElse(
-                values.local(), values.equals(new Values(null, "", new NodeValues("", Map.of()), Map.of(), Map.of())));
+                values.local(),
+                values.equals(new Values(null, "", values.leader(), new NodeValues("", Map.of()), Map.of(), Map.of())));
         if (isLocal && values.local() == null) {
             refuseMisspeltSeeds(environment);
         }
@@ -136,7 +143,8 @@ final class ConsortProperties {
     }
 
     private GroupSettings groupSettings() {
-        GroupSettings defaults = GroupSettings.named(group.getOrDefault("name", "main"));
+        GroupSettings defaults =
+                GroupSettings.named(group.containsKey("name") ? group.get("name") : defaultGroupName());
         if (isLocal) {
             LOG.warn(
                     "Consort runs one local member, which shares no locks, leaders or data with other instances. To form a group, {}",
@@ -158,8 +166,24 @@ final class ConsortProperties {
                 && values.data().isEmpty()) {
             throw new ConsortPropertyException("consort.data", "a durable group needs a directory for its log");
         }
-        return new GroupSettings(
-                defaults.name(), protocol, group.getOrDefault("transport", defaults.transport()), seeds(), settings);
+        String transport = group.getOrDefault("transport", defaults.transport());
+        LoopbackCheck.check(transport, values.transports().getOrDefault(transport, Map.of()), seeds());
+        return new GroupSettings(defaults.name(), protocol, transport, seeds(), settings);
+    }
+
+    /** So an instance never joins the group of another application that has got one of its addresses. */
+    private String defaultGroupName() {
+        if (application.length() > MemberId.NAME_LIMIT) {
+            throw new ConsortPropertyException(
+                    "consort.group.name",
+                    "it is required, because spring.application.name is too long to name the group");
+        }
+        return application.isEmpty() ? "main" : application.replaceAll("[^\\w.-]", "-");
+    }
+
+    /** How long a call of an {@link IfLeader} method waits for the election. */
+    Duration leaderTimeout() {
+        return values.leader().timeout();
     }
 
     private List<String> seeds() {

@@ -2,6 +2,7 @@ package org.consort.spring.boot;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.consort.Group;
 import org.consort.Member;
@@ -9,12 +10,19 @@ import org.consort.Member;
 /** The application's groups, for monitoring. */
 record Groups(List<Group> all) {
 
-    /** The health status of the worst group. */
+    /**
+     * The health status of the worst group. It is meant for readiness, so it stays UP once a node has had the group's data. All instances block together,
+     * and would take the whole application out of service.
+     */
     String status() {
         if (all.stream().anyMatch(group -> group.state() == Group.State.LEFT)) {
             return "DOWN";
         }
-        return all.stream().allMatch(group -> group.state() == Group.State.ACTIVE) ? "UP" : "OUT_OF_SERVICE";
+        return all.stream().allMatch(group -> group.status().view().isPresent()) ? "UP" : "OUT_OF_SERVICE";
+    }
+
+    Optional<Group> find(String name) {
+        return all.stream().filter(group -> group.name().equals(name)).findFirst();
     }
 
     /** A summary of each group, by its name. */

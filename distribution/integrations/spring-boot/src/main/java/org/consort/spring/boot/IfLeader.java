@@ -9,6 +9,9 @@ import java.lang.annotation.Target;
 /**
  * Skips calls of a bean's method unless this instance leads an election. It is meant for {@code @Scheduled} methods.
  *
+ * <p>A call is skipped silently only if another instance leads. While none does, it waits for the election for up to {@code consort.leader.timeout}, and
+ * then gives up with a warning. A scheduled method whose last call has just given up does not wait again, so that it does not hold up other jobs.
+ *
  * <p>When the application stops, running calls finish before another instance leads. When leadership is lost, they are interrupted.
  *
  * <p>The method returns {@code void}, and is not private, static, final, or a lifecycle callback such as {@code @PostConstruct}. As with
@@ -19,6 +22,6 @@ import java.lang.annotation.Target;
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 public @interface IfLeader {
 
-    /** The name of the election. The annotations of an application that have the same name share one candidate. */
+    /** The name of the election, in which {@code ${...}} placeholders are resolved. The annotations of an application that have the same name share one candidate. */
     String value();
 }

@@ -11,7 +11,6 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Puts a proxy before beans with {@link IfLeader} methods, whether or not the application has enabled AOP. */
@@ -22,7 +21,7 @@ final class IfLeaderPostProcessor extends AbstractBeanFactoryAwareAdvisingPostPr
     IfLeaderPostProcessor(ObjectProvider<Candidates> provider) {
         SingletonSupplier<Candidates> candidates = SingletonSupplier.of(provider::getObject);
         MethodInterceptor interceptor = invocation -> {
-            candidates.obtain().callIfLeader(election(invocation), invocation);
+            candidates.obtain().callIfLeader(targetMethod(invocation), invocation);
             return null;
         };
         advisor = new DefaultPointcutAdvisor(new AnnotationMatchingPointcut(null, IfLeader.class, true), interceptor);
@@ -32,11 +31,9 @@ final class IfLeaderPostProcessor extends AbstractBeanFactoryAwareAdvisingPostPr
         setOrder(LOWEST_PRECEDENCE - 1);
     }
 
-    private static String election(MethodInvocation invocation) {
+    private static Method targetMethod(MethodInvocation invocation) {
         Class<?> type = AopUtils.getTargetClass(Objects.requireNonNull(invocation.getThis()));
-        Method method = AopUtils.getMostSpecificMethod(invocation.getMethod(), type);
-        return Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, IfLeader.class))
-                .value();
+        return AopUtils.getMostSpecificMethod(invocation.getMethod(), type);
     }
 
     /** A method that the proxy can't intercept would run on every instance. */

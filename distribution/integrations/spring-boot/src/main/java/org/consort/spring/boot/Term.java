@@ -23,17 +23,29 @@ final class Term {
         this.lease = lease;
     }
 
-    /** Proceeds with a call, unless the term is over. */
-    void call(MethodInvocation invocation) throws Throwable {
-        if (enter()) {
-            try {
-                invocation.proceed();
-            } finally {
-                locked(() -> {
-                    callers.remove(Thread.currentThread());
-                    returned.signalAll();
-                });
-            }
+    /** Proceeds with a call. Returns false if the term is over. */
+    boolean call(MethodInvocation invocation) throws Throwable {
+        if (!enter()) {
+            return false;
+        }
+        try {
+            invocation.proceed();
+            return true;
+        } finally {
+            locked(() -> {
+                callers.remove(Thread.currentThread());
+                returned.signalAll();
+            });
+        }
+    }
+
+    /** Whether the end of this term waits for the current thread. */
+    boolean isInCall() {
+        lock.lock();
+        try {
+            return callers.contains(Thread.currentThread());
+        } finally {
+            lock.unlock();
         }
     }
 

@@ -23,7 +23,11 @@ import org.consort.objects.Lease;
 import org.consort.processes.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.Async;
@@ -170,6 +174,46 @@ class CandidatesTest {
 
         consort.kill("a");
         await("reminded");
+    }
+
+    @EnableScheduling
+    static class AtTheStart {
+        @Scheduled(fixedRate = 3_600_000)
+        @IfLeader("${job}")
+        void hourly() {
+            EVENTS.add("hourly");
+        }
+
+        @EventListener
+        @IfLeader("jobs")
+        void changed(LeadershipEvent event) {}
+
+        @EventListener(ApplicationReadyEvent.class)
+        @IfLeader("jobs")
+        void ready() {
+            EVENTS.add("ready");
+        }
+    }
+
+    @Test
+    void calls_at_the_start_wait_for_the_election_whose_name_is_resolved() throws Exception {
+        var context = applications.start("job=jobs consort.leader.timeout=1h", AtTheStart.class);
+
+        await("ready");
+        await("hourly");
+        assertEquals(
+                1,
+                context.getBean(Group.class).get(Database.class).locks().get().size());
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void a_call_that_nobody_can_run_gives_up_with_a_warning(CapturedOutput output) {
+        String alone = "consort.node.name=n consort.transports.tcp.port=0 consort.group.seeds=127.0.0.1:1";
+        var context = applications.start(alone + " consort.leader.timeout=10ms", Billing.class);
+
+        assertFalse(runs(context.getBean(Billing.class)));
+        assertTrue(output.getAll().matches("(?s).*CONSORT-B102 .*Billing.run .*'billing'.*JOINING.*"), output::getAll);
     }
 
     @EnableAsync

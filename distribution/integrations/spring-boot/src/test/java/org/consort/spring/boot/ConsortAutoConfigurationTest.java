@@ -89,6 +89,30 @@ class ConsortAutoConfigurationTest {
         assertTrue(Files.isDirectory(data.resolve("n1/log-main")));
     }
 
+    @Test
+    void the_group_is_named_after_the_application() {
+        assertEquals(
+                "my-shop",
+                applications
+                        .start("spring.application.name=my/shop")
+                        .getBean(Group.class)
+                        .name());
+        assertEquals(
+                "own",
+                applications
+                        .start(MEMBER + "spring.application.name=shop consort.group.name=own")
+                        .getBean(Group.class)
+                        .name());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"127.0.0.1:1,192.0.2.1:7800", "tcp@[2001:db8::1]:7800", "dns:192.0.2.1:7800"})
+    void remote_seeds_need_another_bind(String seeds, CapturedOutput output) {
+        assertThrows(RuntimeException.class, () -> applications.start(MEMBER + "consort.group.seeds=" + seeds));
+
+        assertTrue(output.getAll().contains("Correct consort.transports.tcp.bind"), output::getAll);
+    }
+
     static class SecondGroup {
         @Bean(defaultCandidate = false)
         Group audit(Node node) {
@@ -138,6 +162,7 @@ class ConsortAutoConfigurationTest {
                 "group.seeds=${SEEDS}",
                 "group.seed=a:1",
                 "group.suspicion.timeout.ms=2s",
+                "group.unlisted.timeout.ms=15000",
                 "group.protocol=raft",
                 "group.ring.resilience=x",
                 "group.quorum.storage=durable",

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
+import org.consort.host.admission.policy.Listing;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.context.SeedSources;
 
@@ -27,12 +28,15 @@ public final class Discovery {
     private record Found(List<String> addresses, Map<String, String> missing) {}
 
     private final MemberContext context;
+    private final Listing listing;
     private List<String> seeds;
     private boolean looksUp;
     private Optional<Found> found = Optional.empty();
     private boolean looking;
+    private long nextLookupNanos = Long.MIN_VALUE;
 
-    Discovery(MemberContext context, List<String> seeds) {
+    Discovery(MemberContext context, Listing listing, List<String> seeds) {
+        this.listing = listing;
         this.context = context;
         this.seeds = seeds;
         this.looksUp = SeedSources.looksUp(seeds);
@@ -72,10 +76,13 @@ public final class Discovery {
         return found.map(Found::missing).orElse(Map.of());
     }
 
-    private void startLookup() {
-        if (looking) {
+    /** Does nothing while a lookup runs, or if the listing has had one a moment ago. */
+    void startLookup() {
+        long beganNanos = context.now();
+        if (looking || beganNanos < nextLookupNanos) {
             return;
         }
+        nextLookupNanos = beganNanos + listing.intervalNanos();
         looking = true;
         List<String> sources = seeds;
         List<String> before = found.map(Found::addresses).orElse(List.of());
@@ -84,8 +91,23 @@ public final class Discovery {
             context.execute(() -> {
                 looking = false;
                 found = Optional.of(now);
+                if (listing.isEnabled()) {
+                    report(now, beganNanos);
+                }
             });
         });
+    }
+
+    /** An empty answer counts as a failure, as an unknown name does: a source that is being set up gives it too. */
+    private void report(Found now, long beganNanos) {
+        if (now.missing().isEmpty() && !now.addresses().isEmpty()) {
+            listing.found(now.addresses(), beganNanos, context.now());
+        } else {
+            listing.failed(now.missing().entrySet().stream()
+                    .map(source -> source.getKey() + ": " + source.getValue())
+                    .findFirst()
+                    .orElse("there are no addresses"));
+        }
     }
 
     /** Worker thread. */
@@ -114,10 +136,8 @@ public final class Discovery {
 
     private List<String> resolve(String nameAndPort) throws IOException {
         int colon = nameAndPort.lastIndexOf(':');
-        String port = nameAndPort.substring(colon);
-        return context.environment().addressesOf(nameAndPort.substring(0, colon)).stream()
-                .map(host -> (host.indexOf(':') < 0 ? host : "[" + host + "]") + port)
-                .toList();
+        return context.environment()
+                .addressesOf(nameAndPort.substring(0, colon), nameAndPort.substring(colon + 1), listing.isEnabled());
     }
 
     private static List<String> readFile(String path) throws IOException {

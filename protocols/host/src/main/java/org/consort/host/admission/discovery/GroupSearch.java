@@ -10,6 +10,7 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.host.admission.discovery.Seeds.Seed;
 import org.consort.host.admission.discovery.Seeds.Status;
+import org.consort.host.admission.policy.Listing;
 import org.consort.host.base.network.NetworkPath;
 import org.consort.host.base.network.TransportAddress;
 import org.consort.host.base.wire.JoinResponse;
@@ -31,6 +32,7 @@ public final class GroupSearch {
 
     private final Peers peers;
     private final NetworkPaths paths;
+    private final Listing listing;
     private final Discovery discovery;
     private final Seeds seeds;
     private final long retryNanos;
@@ -69,9 +71,9 @@ public final class GroupSearch {
         this.retryNanos = context.settings().timing().joinRetryNanos();
         this.timeoutNanos = Math.max(4 * retryNanos, context.settings().timing().suspicionNanos() / 2);
         this.foundDelayNanos = context.settings().timing().foundDelayNanos();
-        this.discovery = new Discovery(context, configured);
-        this.seeds =
-                new Seeds(paths::own, context.self().name(), context.settings().foundQuorum());
+        this.listing = new Listing(context.settings().timing().unlistedNanos());
+        this.discovery = new Discovery(context, listing, configured);
+        this.seeds = new Seeds(paths::own, context.self(), context.settings().foundQuorum(), listing);
         if (!discovery.looksUp()) {
             lookUp();
         }
@@ -81,6 +83,17 @@ public final class GroupSearch {
     /** What is known about each address. */
     public Seeds seeds() {
         return seeds;
+    }
+
+    /** Who exists, according to the lookups. */
+    public Listing listing() {
+        return listing;
+    }
+
+    /** Keeps the listing up to date. Call it at every tick, with the addresses that confirm this node. */
+    public void watchListing(List<String> trusted, long nowNanos) {
+        listing.confirmBy(trusted, nowNanos);
+        discovery.startLookup();
     }
 
     /** The configured seeds. */
@@ -101,6 +114,9 @@ public final class GroupSearch {
 
     /** Begins a round if one is due, and gives up on addresses that have not answered in time. */
     public void tick(long nowNanos) {
+        if (listing.isEnabled()) {
+            watchListing(paths.own(), nowNanos);
+        }
         if (!inRound && nowNanos >= nextRoundNanos && discovery.isReady()) {
             beginRound(nowNanos);
         }

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consort.MemberId;
+import org.consort.host.admission.policy.Listing;
 import org.consort.host.admission.policy.RecoveryPolicy;
 import org.consort.host.admission.policy.Unheard;
 import org.consort.host.admission.policy.Unheard.Doubt;
@@ -69,6 +70,9 @@ public final class Seeds {
         /** Whether silence at this address is ignored: a member of the last view was there, and may have moved. */
         boolean mayHaveMoved;
 
+        /** Whether the last node that answered there had the group's state. It stays set while that node is silent. */
+        boolean hadState;
+
         Seed(String address) {
             this.address = address;
         }
@@ -96,8 +100,10 @@ public final class Seeds {
 
     private final Map<String, Seed> all = new LinkedHashMap<>();
     private final Supplier<List<String>> own;
+    private final MemberId selfId;
     private final String self;
     private final int quorum;
+    private final Listing listing;
     private List<String> configured = List.of();
 
     /** Whether the last round may have missed the group. */
@@ -109,12 +115,13 @@ public final class Seeds {
 
     /**
      * @param own the addresses of this node
-     * @param self this node's name
      * @param quorum where seeds are looked up: how many nodes must have met before one founds the group; else 0
      */
-    Seeds(Supplier<List<String>> own, String self, int quorum) {
+    Seeds(Supplier<List<String>> own, MemberId self, int quorum, Listing listing) {
         this.own = own;
-        this.self = self;
+        this.selfId = self;
+        this.self = self.name();
+        this.listing = listing;
         this.quorum = quorum;
     }
 
@@ -252,7 +259,7 @@ public final class Seeds {
     /** The copies that were found in this round, by the name of the node, or by its address if the name is not known. */
     public Map<String, StateCopy> copies() {
         Map<String, StateCopy> copies = new HashMap<>();
-        for (Seed seed : all.values()) {
+        for (Seed seed : existing()) {
             // A node that refuses this one may have the group, even if it has not said so.
             StateCopy copy =
                     seed.status == Status.TURNED_AWAY ? new StateCopy(StateCopy.Kind.LOG, true, 0, 0, 0) : seed.copy;
@@ -263,6 +270,38 @@ public final class Seeds {
             copies.merge(name, copy, BinaryOperator.maxBy(Comparator.comparing(StateCopy::kind)));
         }
         return copies;
+    }
+
+    private List<Seed> existing() {
+        return all.values().stream()
+                .filter(seed -> !listing.excludes(seed.address))
+                .toList();
+    }
+
+    /**
+     * Called at the end of a round in place of {@link #unheard} if the {@link Listing} is enabled. Returns why nodes that have not answered may have the
+     * group; empty if there are none.
+     *
+     * @param isFounder false if this node has retained state
+     */
+    public String doubtOfListing(boolean isFounder, long nowNanos) {
+        Map<String, MemberId> answering = new HashMap<>();
+        own.get().forEach(address -> answering.put(address, selfId));
+        for (Seed seed : all.values()) {
+            if (seed.id.isPresent() && (seed.status == Status.NOT_IN || seed.status == Status.TURNED_AWAY)) {
+                answering.put(seed.address, seed.id.get());
+                seed.hadState = seed.status == Status.TURNED_AWAY || seed.copy.exists();
+            }
+        }
+        listing.answering(answering, nowNanos);
+        return isFounder && existing().stream().noneMatch(seed -> seed.hadState)
+                ? listing.doubtOfFounder(quorum, nowNanos)
+                : listing.doubt(nowNanos);
+    }
+
+    /** Whether fewer nodes have met than {@code found.quorum} requires. */
+    public boolean areTooFew() {
+        return others().size() + 1 < quorum;
     }
 
     /** Called at the end of a round. Returns these nodes and those that other nodes remember, unless they have answered, and adds to these doubts. */
@@ -279,7 +318,7 @@ public final class Seeds {
         if (isSilent || declined) {
             doubts.add(Doubt.SILENT_SEED);
         }
-        if (others().size() + 1 < quorum) {
+        if (areTooFew()) {
             doubts.add(Doubt.TOO_FEW_NODES);
         }
         return new Unheard(names, doubts);
@@ -307,7 +346,7 @@ public final class Seeds {
 
     /** Names of the nodes that are not in the group either. */
     public List<String> others() {
-        return all.values().stream()
+        return existing().stream()
                 .filter(seed -> seed.status == Status.NOT_IN)
                 .flatMap(seed -> seed.id.stream())
                 .map(MemberId::name)

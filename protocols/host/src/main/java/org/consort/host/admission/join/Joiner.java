@@ -325,6 +325,25 @@ public final class Joiner {
         if (receiver != null || models.isRestoring() || !search.endRound()) {
             return;
         }
+        String doubt =
+                search.listing().isEnabled() ? search.seeds().doubtOfListing(retained.index() == 0, nowNanos) : "";
+        Decision decision = decide(search.listing().isEnabled() ? unlisted(doubt) : unheard(nowNanos));
+        if (decision.action() == Action.CONTINUE) {
+            retainedRestart.restore();
+        } else if (decision.action() != Action.FOUND) {
+            boolean isDoubted = decision.action() == Action.WAIT && !doubt.isEmpty();
+            keepSearching(isDoubted ? new Decision(Action.WAIT, "", doubt) : decision, nowNanos);
+        } else if (models.isUsed()) {
+            context.finish(End.RENEWED, "the group whose state this node was restoring is gone");
+        } else if (context.notes().hasBackup()) {
+            backup.found();
+        } else {
+            membership.found();
+        }
+    }
+
+    /** Who may have the state, by what this node and the others remember. */
+    private Unheard unheard(long nowNanos) {
         Set<String> former = retained.mayHaveState();
         former.addAll(search.contactedBy());
         if (!state.stack().isInMemory()) {
@@ -338,18 +357,15 @@ public final class Joiner {
         if (!search.isContactWaitOver(nowNanos)) {
             doubts.add(Doubt.UNKNOWN_MEMBERS);
         }
-        Decision decision = decide(search.seeds().unheard(former, doubts));
-        if (decision.action() == Action.CONTINUE) {
-            retainedRestart.restore();
-        } else if (decision.action() != Action.FOUND) {
-            keepSearching(decision, nowNanos);
-        } else if (models.isUsed()) {
-            context.finish(End.RENEWED, "the group whose state this node was restoring is gone");
-        } else if (context.notes().hasBackup()) {
-            backup.found();
-        } else {
-            membership.found();
+        return search.seeds().unheard(former, doubts);
+    }
+
+    /** Who may have the state, if the lookups say who exists. A node with state needs no quorum then, as a blocked member needs none. */
+    private Unheard unlisted(String doubt) {
+        if (retained.index() == 0 && search.seeds().areTooFew()) {
+            return new Unheard(Set.of(), Set.of(Doubt.TOO_FEW_NODES));
         }
+        return doubt.isEmpty() ? Unheard.NOBODY : Unheard.LISTED;
     }
 
     private Decision decide(Unheard unheard) {
@@ -392,7 +408,9 @@ public final class Joiner {
                     : search.seeds().founder();
         } else if (decision.action() == Action.WAIT && retained.index() > 0) {
             why += retainedRestart.adviceToForce();
-        } else if (decision.action() == Action.WAIT && search.isContactWaitOver(nowNanos)) {
+        } else if (decision.action() == Action.WAIT
+                && search.isContactWaitOver(nowNanos)
+                && !search.listing().isEnabled()) {
             why += search.seeds().lostStateAdvice();
         }
         if (retainedRestart.dueForce().isPresent()) {

@@ -62,6 +62,9 @@ public final class CrashReports implements MembershipListener {
     private final Disk disk;
     private final LastViewFile file;
     private final CrashReporter reporter;
+    /** Whether the lookups of the seeds report the ends of nodes, in place of a reporter. */
+    private final boolean isListed;
+
     private final boolean keepsFiles;
     private final long announceNanos;
     private final Set<MemberId> leftOut = new HashSet<>();
@@ -115,7 +118,8 @@ public final class CrashReports implements MembershipListener {
         this.onAddress = onAddress;
         this.disk = storage.disk();
         this.file = new LastViewFile(disk);
-        this.reporter = context.environment().crashReporter();
+        this.isListed = context.settings().timing().unlistedNanos() > 0;
+        this.reporter = isListed ? CrashReporter.NONE : context.environment().crashReporter();
         this.keepsFiles = context.environment().keepsFiles();
         this.announceNanos = context.settings().timing().joinRetryNanos() / 2;
     }
@@ -297,6 +301,16 @@ public final class CrashReports implements MembershipListener {
         send(report, peers.members(), nowNanos);
     }
 
+    /** The nodes without which the group has continued are known to have ended, although they have sent no reports. */
+    public void missingHaveEnded() {
+        List<String> names = state.missing().names();
+        if (!names.isEmpty()) {
+            LOG.info("group={} ended={}", context.name(), names);
+            state.missing().clear();
+            write();
+        }
+    }
+
     private void checkContact(Peer dead) {
         CrashReport report = dead.crashReport();
         if (report != null && report.showsContact(context.self(), state.view(), epochs.number())) {
@@ -379,6 +393,9 @@ public final class CrashReports implements MembershipListener {
      * records it.
      */
     public boolean recordJoiner(Member joiner) {
+        if (isListed) {
+            return true;
+        }
         if (state.missing().add(joiner)) {
             write();
         }

@@ -6,6 +6,18 @@ import java.util.List;
 /** Reports the end of this process to members of its groups, however it ends. Something outside of the process does so. Thread-safe. */
 public interface CrashReporter {
 
+    /** Reports nothing, and starts no process. */
+    CrashReporter NONE = new CrashReporter() {
+        @Override
+        public void set(String key, List<String> addresses, byte[] message) {}
+
+        @Override
+        public void remove(String key) {}
+
+        @Override
+        public void send(String key) {}
+    };
+
     /** A node uses this until {@link #nodeClosed}. */
     default void nodeOpened() {}
 

@@ -75,11 +75,12 @@ public interface Environment {
     }
 
     /**
-     * Resolves a host name to all its current IP addresses. May block.
+     * Resolves a host name to all its addresses, as a transport dials them. May block.
      *
+     * @param isFresh whether to ask the name servers, and no cache in this process
      * @throws IOException if the name is unknown, or no name server answers
      */
-    List<String> addressesOf(String host) throws IOException;
+    List<String> addressesOf(String host, String port, boolean isFresh) throws IOException;
 
     /** Whether this is a loopback address at which no process listens. Unlike a dial, the check can't be misled by a firewall. Does not block. */
     default boolean isVacant(String address) {

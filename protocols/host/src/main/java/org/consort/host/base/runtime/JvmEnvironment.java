@@ -24,6 +24,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.consort.Registration;
 import org.consort.host.base.runtime.Environment.TaskExecutor;
 import org.consort.internal.Daemons;
@@ -44,7 +45,7 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
     private final boolean keepsFiles;
     private final CrashReporter crashReporter;
     private final ScheduledExecutorService alarms;
-    private volatile Map<String, List<?>> suspendedGroups = new ConcurrentHashMap<>();
+    private final Map<String, List<?>> suspendedGroups;
 
     /** Roles do not share threads: a late interrupt that was meant for a callback would close the file of a log. */
     private final Map<String, ThreadPoolExecutor> threadsByRole = new ConcurrentHashMap<>();
@@ -62,12 +63,21 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
 
     /** Creates an environment for a container, which provides the {@link #suspendedGroups}. */
     public JvmEnvironment(String nodeName, Path dataDirectory, Map<String, List<?>> suspendedGroups) {
-        this(nodeName, dataDirectory, true);
-        this.suspendedGroups = suspendedGroups;
+        this(nodeName, dataDirectory, true, JvmCrashReporter.INSTANCE, suspendedGroups);
     }
 
     /** Creates an environment for a node that can crash without its JVM, as in a test. */
     public JvmEnvironment(String nodeName, Path dataDirectory, boolean keepsFiles, CrashReporter crashReporter) {
+        this(nodeName, dataDirectory, keepsFiles, crashReporter, new ConcurrentHashMap<>());
+    }
+
+    private JvmEnvironment(
+            String nodeName,
+            Path dataDirectory,
+            boolean keepsFiles,
+            CrashReporter crashReporter,
+            Map<String, List<?>> suspendedGroups) {
+        this.suspendedGroups = suspendedGroups;
         this.crashReporter = crashReporter;
         this.dataDirectory = new DataDirectory(dataDirectory);
         this.dataDirectory.deleteStaleTempDirectories();
@@ -179,9 +189,11 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
     }
 
     @Override
-    public List<String> addressesOf(String host) throws IOException {
-        return Arrays.stream(InetAddress.getAllByName(host))
-                .map(InetAddress::getHostAddress)
+    public List<String> addressesOf(String host, String port, boolean isFresh) throws IOException {
+        Stream<String> found = isFresh
+                ? DnsLookup.ofSystem().addressesOf(host).stream()
+                : Arrays.stream(InetAddress.getAllByName(host)).map(InetAddress::getHostAddress);
+        return found.map(ip -> (ip.indexOf(':') < 0 ? ip : "[" + ip + "]") + ":" + port)
                 .toList();
     }
 

@@ -131,6 +131,10 @@ public final class GroupSecurity {
         if (level.kind() == Kind.NONE) {
             return Optional.empty();
         }
+        if (!KeyExchange.isSupported()) {
+            return Optional.of(
+                    "this Java runtime has no X25519, which 'security' needs: add the module jdk.crypto.ec with --add-modules");
+        }
         if (level.key().isEmpty()) {
             List<String> names = names();
             if (names.size() > 1) {

@@ -8,6 +8,7 @@ import java.security.KeyPairGenerator;
 import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.security.SecureRandom;
+import java.security.Security;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Arrays;
 import java.util.Objects;
@@ -44,6 +45,11 @@ final class KeyExchange implements LinkAuthenticator {
     /** Separate from the environment's random numbers: its output does not influence what a run does, and must be impossible to guess. */
     private final SecureRandom random = new SecureRandom();
 
+    /** Before Java 22, the curve is in a module that {@code jlink} leaves out by default. */
+    static boolean isSupported() {
+        return Security.getProviders("KeyAgreement." + CURVE) != null;
+    }
+
     KeyExchange(Credentials credentials, Keys keys) {
         this.credentials = credentials;
         this.keys = keys;
@@ -53,7 +59,7 @@ final class KeyExchange implements LinkAuthenticator {
         try {
             return KeyPairGenerator.getInstance(CURVE).generateKeyPair();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JVM has " + CURVE, e);
+            throw new IllegalStateException("this JVM has no " + CURVE, e);
         }
     }
 

@@ -19,6 +19,7 @@ import org.consort.host.base.security.GroupSecurity;
 import org.consort.host.kernel.modules.GroupModules;
 import org.consort.host.kernel.modules.ProtocolGuard;
 import org.consort.spi.protocol.ProtocolFactory;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +59,8 @@ public final class MemberContext {
     private boolean leaveRequested;
     private boolean ejected;
     private String ejection = "";
+    private String failedAt = "";
+    private @Nullable Throwable failure;
 
     /** @param path the first network path of the member, whose thread it runs on */
     public MemberContext(GroupContext group, MemberId self, NetworkPath path, Lifecycle lifecycle) {
@@ -137,17 +140,45 @@ public final class MemberContext {
         }
     }
 
-    /** Runs a task. If it throws, this member fails and logs an error, and the thread continues. */
+    /** Runs a task. If it throws, this member {@linkplain #fail fails}, and the thread continues. */
     public void guarded(String what, Runnable task) {
         markActive();
         try {
-            task.run();
+            if (!retriesFailure()) {
+                task.run();
+            }
         } catch (Exception | Error e) {
-            LOG.error("CONSORT-H104 group={} member={} {} failed", name(), self(), what, e);
             if (executor.isCurrent()) {
-                finish(End.FAILED, what + " failed: " + e);
+                fail(what, e);
+            } else {
+                LOG.error("CONSORT-H104 group={} member={} failed to handle {}", name(), self(), what, e);
             }
         }
+    }
+
+    /** Ends this member because of an exception, and logs it. Does not throw. */
+    public void fail(String what, Throwable cause) {
+        failedAt = what;
+        failure = cause;
+        try {
+            LOG.error("CONSORT-H104 group={} member={} failed to handle {}", name(), self(), what, cause);
+            finish(End.FAILED, what + " could not be handled: " + cause);
+        } catch (OutOfMemoryError again) {
+            // Another thread may be filling the heap. The next event tries again.
+        } catch (Exception | Error second) {
+            failure = null;
+            LOG.error("CONSORT-H107 group={} member={} failed to shut down cleanly", name(), self(), second);
+        }
+    }
+
+    /** If this member has had no memory to end after a failure, tries again and returns true. Its state may be broken, so it must handle no event. */
+    public boolean retriesFailure() {
+        Throwable cause = failure;
+        if (cause == null || hasEnded() || !executor.isCurrent()) {
+            return false;
+        }
+        fail(failedAt, cause);
+        return true;
     }
 
     /** Something has happened that is not the routine of an idle group. */

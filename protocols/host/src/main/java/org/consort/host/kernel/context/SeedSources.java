@@ -21,6 +21,13 @@ public final class SeedSources {
         return seeds.stream().anyMatch(seed -> SOURCE.matcher(seed).matches());
     }
 
+    /** Whether some of these seeds are looked up in DNS. */
+    static boolean usesDns(List<String> seeds) {
+        return seeds.stream()
+                .map(SOURCE::matcher)
+                .anyMatch(source -> source.matches() && source.group(2).equals("dns"));
+    }
+
     /** What is wrong with one of these seeds. */
     public static Optional<String> syntaxError(List<String> seeds) {
         for (String seed : seeds) {

@@ -135,7 +135,7 @@ public final class LinearizableReads implements MembershipListener {
     public void ask(long nowNanos) {
         take(nowNanos);
         Protocol protocol = epochs.machine();
-        if (protocol == null || waiting.isEmpty() || state.excluded().isPresent()) {
+        if (protocol == null || waiting.isEmpty() || state.excluded().isPresent() || state.isFenced(nowNanos)) {
             return;
         }
         if (asked.size() + ordered.size() < REQUESTS_LIMIT) {

@@ -75,6 +75,8 @@ public final class GroupState implements GroupSnapshot.Source {
     private Optional<String> excluded = Optional.empty();
     private long excludedNanos;
     private long blockedDueNanos;
+    private long fencedFromNanos = Long.MAX_VALUE;
+    private String fenced = "";
 
     /** @param updatingModel gives the name of a model whose bundle is being updated, if there is one */
     public GroupState(
@@ -168,7 +170,7 @@ public final class GroupState implements GroupSnapshot.Source {
 
     /** Describes the state of this member, or of a node that has restarted from its log. */
     public StateCopy describe() {
-        Kind kind = stalled.isEmpty() && excluded.isEmpty() ? Kind.ACTIVE : Kind.BLOCKED;
+        Kind kind = stalled().isEmpty() && excluded.isEmpty() ? Kind.ACTIVE : Kind.BLOCKED;
         return new StateCopy(context.isJoining() ? Kind.LOG : kind, isDurable(), view().line(), epoch(), lastIndex());
     }
 
@@ -479,7 +481,25 @@ public final class GroupState implements GroupSnapshot.Source {
 
     /** Why the group can't continue now; empty if it can. */
     public String stalled() {
-        return stalled;
+        return stalled.isEmpty() ? fenced : stalled;
+    }
+
+    /**
+     * This member must submit and read nothing from this time on, because other nodes may continue without it.
+     *
+     * @param why empty unless that time has come
+     */
+    public void fence(long fromNanos, String why) {
+        fencedFromNanos = fromNanos;
+        if (!why.equals(fenced)) {
+            fenced = why;
+            context.statusChanged();
+        }
+    }
+
+    /** See {@link #fence}. It depends on the time, because a process that was paused handles frames before its next tick. */
+    public boolean isFenced(long nowNanos) {
+        return nowNanos >= fencedFromNanos;
     }
 
     /** Like {@link #stalled}, but empty unless an operator could force the group to continue. */

@@ -7,13 +7,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.consort.MemberId;
+import org.consort.host.admission.policy.Listing;
 import org.consort.host.admission.policy.Unheard;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.junit.jupiter.api.Test;
 
 class SeedsTest {
 
-    private final Seeds seeds = new Seeds(() -> List.of("127.0.0.1:7800"), "a", 0);
+    private final Seeds seeds = new Seeds(() -> List.of("127.0.0.1:7800"), new MemberId("a", 1), 0, new Listing(0));
 
     /** Like localhost where the node listens at 127.0.0.1. */
     @Test

@@ -1,0 +1,138 @@
+package org.consort.spring.boot;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import org.consort.Group;
+import org.consort.objects.DistributedMap;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.annotation.Bean;
+import tools.jackson.databind.DefaultTyping;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
+
+class JsonEncodingTest {
+
+    @AutoClose
+    private final Applications applications = new Applications();
+
+    /** Both mappers let the bytes choose any class. */
+    static class Jackson2 {
+        @Bean
+        com.fasterxml.jackson.databind.ObjectMapper mapper() {
+            var any = com.fasterxml.jackson.databind.jsontype.impl.LaissezFaireSubTypeValidator.instance;
+            return new com.fasterxml.jackson.databind.ObjectMapper().activateDefaultTyping(any);
+        }
+    }
+
+    static class Jackson3 {
+        @Bean
+        JsonMapper mapper() {
+            var any = BasicPolymorphicTypeValidator.builder()
+                    .allowIfBaseType(Object.class)
+                    .build();
+            return JsonMapper.builder()
+                    .activateDefaultTyping(any, DefaultTyping.JAVA_LANG_OBJECT)
+                    .build();
+        }
+    }
+
+    static class Old {
+        public static class Cart {
+            private String owner;
+
+            public String getOwner() {
+                return owner;
+            }
+
+            public void setOwner(String owner) {
+                this.owner = owner;
+            }
+        }
+
+        record Order(long id) {}
+    }
+
+    static class New {
+        public static class Cart extends Old.Cart {
+            private URI shop;
+
+            public URI getShop() {
+                return shop;
+            }
+
+            public void setShop(URI shop) {
+                this.shop = shop;
+            }
+        }
+
+        record Order(long id, Map<String, Object> notes) {}
+    }
+
+    public static class Basket extends Old.Cart {}
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.CLASS)
+    public static class ByClass extends Old.Cart {}
+
+    @ParameterizedTest
+    @ValueSource(classes = {Jackson2.class, Jackson3.class})
+    void beans_evolve_and_need_no_equals(Class<?> mapper) {
+        Group group = applications.start("", mapper).getBean(Group.class);
+        var before = DistributedMap.of(group, "carts", String.class, Old.Cart.class);
+        var after = DistributedMap.of(group, "carts", String.class, New.Cart.class);
+        New.Cart cart = new New.Cart();
+        cart.setOwner("ann");
+        cart.setShop(URI.create("urn:shop"));
+
+        after.put("k", cart);
+        assertEquals(cart.getShop(), after.get("k").getShop());
+        assertTrue(before.replace("k", before.get("k"), before.get("k")));
+        assertEquals("ann", after.get("k").getOwner());
+        assertNull(after.get("k").getShop());
+        assertRefused(
+                "Basket",
+                () -> DistributedMap.of(group, "carts", String.class, Basket.class)
+                        .get("k"));
+        assertRefused("Cart", () -> DistributedMap.of(group, "keys", Old.Cart.class, String.class));
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Jackson2.class, Jackson3.class})
+    void a_record_gains_a_component_that_needs_jackson_and_the_bytes_choose_no_class(Class<?> mapper) {
+        Group group = applications.start("", mapper).getBean(Group.class);
+        var before = DistributedMap.of(group, "orders", String.class, Old.Order.class);
+        var after = DistributedMap.of(group, "orders", String.class, New.Order.class);
+
+        before.put("k", new Old.Order(1));
+        assertEquals(
+                new New.Order(1, Map.of()), after.put("k", new New.Order(2, Map.of("a", List.of(URI.create("x"))))));
+        assertEquals(Map.of("a", List.of("x")), after.get("k").notes());
+        assertEquals(new Old.Order(2), before.get("k"));
+        assertRefused(
+                "ByClass",
+                () -> DistributedMap.of(group, "c", String.class, ByClass.class).put("k", new ByClass()));
+    }
+
+    @Test
+    void without_a_mapper_a_bean_is_refused_with_the_remedy() {
+        Group group = applications.start("").getBean(Group.class);
+
+        assertRefused(
+                "spring-boot-starter-json", () -> DistributedMap.of(group, "carts", String.class, Old.Cart.class));
+    }
+
+    private static void assertRefused(String text, Executable call) {
+        String message = assertThrows(IllegalArgumentException.class, call).getMessage();
+        assertTrue(message.contains(text), message);
+    }
+}

@@ -1,0 +1,188 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.consort.Force;
+import org.consort.Group;
+import org.consort.GroupSettings;
+import org.consort.Outcome;
+import org.consort.ProtocolStack;
+import org.consort.quorum.QuorumFactory;
+import org.consort.ring.RingFactory;
+import org.consort.simulation.PodRun.Task;
+import org.consort.testkit.sim.Seeds;
+import org.consort.testkit.sim.SimMachine;
+import org.consort.testkit.sim.SimSite;
+import org.consort.testkit.sim.VirtualClock;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** With {@code unlisted.timeout.ms}, the lookups of the seeds say who exists. */
+class PodTest {
+
+    private static final GroupSettings SETTINGS = GroupSettings.named("shop")
+            .seeds("dns:shop:7800")
+            .with("found.quorum", "2")
+            .with("unlisted.timeout.ms", "15000");
+
+    @AutoClose
+    private final SimSite site = new SimSite(1, List.of(new RingFactory(), new QuorumFactory()), List.of());
+
+    @FixedSeeds(100)
+    void random_tasks_of_a_deployment(Seeds.Chunk seeds) {
+        seeds.forEach(PodRun::run);
+    }
+
+    @FixedSeeds(100)
+    void removed_pods_stop_before_the_others_continue(Seeds.Chunk seeds) {
+        seeds.forEach(seed -> PodRun.run(seed, Task.REMOVE));
+    }
+
+    @Test
+    void fresh_seeds() {
+        Seeds.fresh("PodTest", 12).forEach(PodRun::run);
+    }
+
+    @Test
+    void three_new_pods_found_the_group_beside_a_dead_address_but_two_do_not() {
+        start("dead");
+        site.machine("dead").kill(true);
+        list("a", "b", "dead");
+        start("a", "b");
+        pass(60);
+        assertTrue(
+                group("a").stateDetail().contains("it waits for sim-dead"),
+                group("a").stateDetail());
+
+        list("a", "b", "c", "dead");
+        start("c");
+        pass(20);
+        assertTogether("a", "b", "c");
+    }
+
+    @Test
+    void new_pods_that_have_met_a_survivor_wait_for_it() {
+        deploy();
+        Stream.of("b", "c").forEach(name -> site.machine(name).kill(true));
+        pass(5);
+        list("a", "d", "e", "f");
+        start("d", "e", "f");
+        pass(5);
+        site.machine("a").pause(60_000);
+        pass(55);
+        assertEquals(Group.State.JOINING, group("d").state());
+        pass(30);
+        assertTogether("a", "d", "e", "f");
+    }
+
+    @Test
+    void pods_that_first_see_only_themselves_form_one_group() {
+        site.setNameServer(node -> Optional.of(List.of(site.machine(node).address())));
+        start("a", "b", "c");
+        pass(20);
+        assertEquals(Group.State.JOINING, group("a").state());
+        list("a", "b", "c");
+        pass(12);
+        assertTogether("a", "b", "c");
+    }
+
+    @Test
+    void a_member_that_is_not_listed_stays_while_it_works_with_one_that_is() {
+        deploy();
+        long view = group("c").view().number();
+        list("a", "b");
+        pass(60);
+        assertTogether("a", "b", "c");
+        assertEquals(view, group("c").view().number());
+    }
+
+    @Test
+    void a_group_that_was_wrongly_unlisted_stops_and_continues_with_its_state() {
+        deploy();
+        var receipt =
+                ask("a", group -> group.submit(ByteBuffer.allocate(1), "once")).orThrow();
+        list("other");
+        pass(7);
+        assertFalse(ask("a", Group::readPoint).isDone());
+        list("a", "b", "c");
+        pass(25);
+        assertTogether("a", "b", "c");
+        assertEquals(
+                receipt,
+                ask("b", group -> group.submit(ByteBuffer.allocate(1), "once")).orThrow());
+    }
+
+    @Test
+    void without_dns_a_group_that_misses_a_member_stops_until_it_is_forced() {
+        deploy();
+        site.setNameServer(node -> Optional.empty());
+        site.machine("c").kill(true);
+        pass(10);
+        assertEquals(Group.State.BLOCKED, group("a").state());
+        assertTrue(
+                group("a").stateDetail().contains("the lookup of the seeds fails"),
+                group("a").stateDetail());
+        assertFalse(ask("a", Group::readPoint).isDone());
+
+        ask("a", group -> group.changeStack(group.stack(), Force.IF_BLOCKED)).orThrow();
+        pass(10);
+        assertTogether("a", "b");
+    }
+
+    @Test
+    void the_group_refuses_to_become_durable() {
+        deploy();
+        ProtocolStack durable = ProtocolStack.of("quorum").with("storage", "durable");
+        String outcome = ask("a", group -> group.changeStack(durable)).toString();
+        assertTrue(outcome.contains("only for groups in memory"), outcome);
+    }
+
+    private void deploy() {
+        list("a", "b", "c");
+        start("a", "b", "c");
+        pass(20);
+        assertTogether("a", "b", "c");
+    }
+
+    private void list(String... names) {
+        List<String> addresses =
+                Stream.of(names).map(site::machine).map(SimMachine::address).toList();
+        site.setNameServer(node -> Optional.of(addresses));
+    }
+
+    private void start(String... names) {
+        Stream.of(names).forEach(name -> site.machine(name).start(SETTINGS));
+    }
+
+    private void pass(long seconds) {
+        site.clock().runUntil(site.clock().nowNanos() + seconds * 1_000 * VirtualClock.MILLI);
+    }
+
+    private Group group(String name) {
+        return site.machine(name).group().orElseThrow();
+    }
+
+    private <T> Outcome<T> ask(String name, Function<Group, CompletableFuture<T>> request) {
+        CompletableFuture<Outcome<T>> outcome = new CompletableFuture<>();
+        site.machine(name).execute(() -> {
+            var unused = Outcome.of(request.apply(group(name))).thenAccept(outcome::complete);
+        });
+        pass(6);
+        return outcome.getNow(new Outcome.Unknown<>("no answer"));
+    }
+
+    private void assertTogether(String... names) {
+        for (String name : names) {
+            assertEquals(Group.State.ACTIVE, group(name).state(), group(name).stateDetail());
+            assertEquals(names.length, group(name).view().size());
+        }
+    }
+}

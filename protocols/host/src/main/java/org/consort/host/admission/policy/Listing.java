@@ -1,0 +1,211 @@
+package org.consort.host.admission.policy;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.host.base.network.TransportAddress;
+
+/**
+ * Who exists, according to the lookups of the seeds. With {@code unlisted.timeout.ms}, this replaces crash reports and remembered names. It works like a
+ * lease (Gray and Cheriton 1989) that the platform grants by listing a node:
+ *
+ * <ul>
+ *   <li>A lookup <em>confirms</em> this node if it lists this node, or a member that this one works with. That is good for a third of the timeout.
+ *   <li>So a node that has not been listed for the whole timeout no longer serves, even if it still runs. The rest of the time allows for stale answers.
+ *   <li>Any listed node may have joined other nodes, and confirm those. So all listed nodes have to answer, for half of the timeout.
+ * </ul>
+ *
+ * <p>See {@code docs/internals/adr/0067-the-platform-says-who-exists.md}. Addresses may be written with or without their transport. Group's thread.
+ */
+public final class Listing {
+
+    private static final long NEVER = Long.MIN_VALUE / 2;
+    private static final int LOOKUPS_PER_TIMEOUT = 15;
+    /** A node may have come and gone in a longer gap between two confirmations. */
+    private static final int GAPS_PER_TIMEOUT = 5;
+
+    private final long timeoutNanos;
+    /** The addresses that were listed within the timeout, and when that was last. */
+    private final Map<String, Long> listed = new HashMap<>();
+
+    private Set<String> latest = Set.of();
+    /** When the last successful lookup began. */
+    private long latestNanos = NEVER;
+    /** When the last lookup began that has confirmed this node. */
+    private long confirmedNanos = NEVER;
+    /** Since when there has been no gap between the confirmations. */
+    private long watchedSinceNanos;
+
+    private String failure = "";
+    private Set<String> ours = Set.of();
+    private Map<String, MemberId> answers = Map.of();
+    private long answersSinceNanos;
+
+    /** @param timeoutNanos the setting {@code unlisted.timeout.ms}; 0 if the lookups say nothing about who exists */
+    public Listing(long timeoutNanos) {
+        this.timeoutNanos = timeoutNanos;
+    }
+
+    public boolean isEnabled() {
+        return timeoutNanos > 0;
+    }
+
+    /** The time between two lookups; 0 unless this is enabled. */
+    public long intervalNanos() {
+        return timeoutNanos / LOOKUPS_PER_TIMEOUT;
+    }
+
+    /** For how long a confirmation lets a member serve. */
+    public long leaseNanos() {
+        return timeoutNanos / 3;
+    }
+
+    /** Long enough for a lease to run out, and for the holders of locks to notice that. */
+    public long quietNanos() {
+        return timeoutNanos / 2;
+    }
+
+    // ---- lookups
+
+    /** A lookup that began at this time has succeeded. */
+    public void found(Collection<String> addresses, long beganNanos, long nowNanos) {
+        latest = keys(addresses);
+        latestNanos = beganNanos;
+        failure = "";
+        latest.forEach(address -> listed.put(address, nowNanos));
+        listed.values().removeIf(lastNanos -> lastNanos < beganNanos - timeoutNanos);
+        confirm(nowNanos);
+    }
+
+    public void failed(String why) {
+        failure = why;
+    }
+
+    /** These addresses confirm this node from now on, if they are listed. */
+    public void confirmBy(Collection<String> addresses, long nowNanos) {
+        ours = keys(addresses);
+        confirm(nowNanos);
+    }
+
+    private void confirm(long nowNanos) {
+        if (!Collections.disjoint(latest, ours)) {
+            if (latestNanos - confirmedNanos > timeoutNanos / GAPS_PER_TIMEOUT) {
+                watchedSinceNanos = nowNanos;
+            }
+            confirmedNanos = latestNanos;
+        }
+    }
+
+    /** When the lease ends. */
+    public long confirmedUntilNanos() {
+        return confirmedNanos + leaseNanos();
+    }
+
+    /** Whether the last successful lookup has not confirmed this node. */
+    public boolean isDenied() {
+        return latestNanos > confirmedNanos;
+    }
+
+    /** Why this node has no recent confirmation, for the operator. */
+    public String whyUnconfirmed() {
+        if (!failure.isEmpty()) {
+            return "the lookup of the seeds fails (" + failure + ")";
+        }
+        return isDenied()
+                ? "the lookup of the seeds does not list " + String.join(" or ", new TreeSet<>(ours))
+                        + "; it must list every node that runs, ready or not"
+                : "the lookup of the seeds does not answer in time";
+    }
+
+    // ---- what follows from them
+
+    /** Whether the node at this address does not exist, whatever it says: the lookups have not listed it for the whole timeout. */
+    public boolean excludes(String address) {
+        return isEnabled() && hasWatched() && !listed.containsKey(key(address));
+    }
+
+    private boolean hasWatched() {
+        return confirmedNanos != NEVER && !isDenied() && confirmedNanos - watchedSinceNanos >= timeoutNanos;
+    }
+
+    /** Records who answers now, by address and including this node. Call it whenever that is known, so that changes are noticed. */
+    public void answering(Map<String, MemberId> nodes, long nowNanos) {
+        Map<String, MemberId> now = new HashMap<>();
+        nodes.forEach((address, id) -> now.put(key(address), id));
+        now.keySet().retainAll(listed.keySet());
+        if (!now.equals(answers)) {
+            answers = now;
+            answersSinceNanos = nowNanos;
+        }
+    }
+
+    /** Why nodes that do not answer may still serve, or have the group's state; empty if there are none. */
+    public String doubt(long nowNanos) {
+        return doubt(silent(), quietNanos(), nowNanos);
+    }
+
+    /**
+     * Like {@link #doubt}, for a node that would found the group. A silent address may be that of a survivor, or of a node on a dead machine. It is taken
+     * for dead if the platform has replaced it: as many new nodes have met as {@code found.quorum} allows for, and they outnumber the silent ones.
+     */
+    public String doubtOfFounder(int quorum, long nowNanos) {
+        Set<String> silent = silent();
+        boolean areReplaced = !silent.isEmpty() && answers.size() >= 2 * quorum - 1 && answers.size() > silent.size();
+        return areReplaced ? doubt(Set.of(), timeoutNanos, nowNanos) : doubt(nowNanos);
+    }
+
+    private Set<String> silent() {
+        Set<String> silent = new TreeSet<>(listed.keySet());
+        silent.removeAll(answers.keySet());
+        return silent;
+    }
+
+    private String doubt(Set<String> silent, long steadyNanos, long nowNanos) {
+        if (isDenied() || nowNanos - confirmedNanos > timeoutNanos / GAPS_PER_TIMEOUT) {
+            return whyUnconfirmed();
+        }
+        String stillListed = silent.stream().filter(latest::contains).collect(Collectors.joining(", "));
+        if (!stillListed.isEmpty()) {
+            return "it waits for " + stillListed + ", for as long as the seeds list them";
+        }
+        return silent.isEmpty() && hasWatched() && nowNanos - answersSinceNanos >= steadyNanos
+                ? ""
+                : "it waits for up to " + timeoutNanos / 1_000_000
+                        + " ms (unlisted.timeout.ms), so that nodes that were removed have stopped serving";
+    }
+
+    // ---- addresses
+
+    /** A node's entry in the argument of {@link #answering}. */
+    public static Map<String, MemberId> entries(Member node) {
+        Map<String, MemberId> entries = new HashMap<>();
+        node.addresses().values().forEach(address -> entries.put(address, node.id()));
+        return entries;
+    }
+
+    private static Set<String> keys(Collection<String> addresses) {
+        return addresses.stream().map(Listing::key).collect(Collectors.toSet());
+    }
+
+    /** An IPv6 address can be written in several ways. Parsing one in brackets needs no lookup. */
+    private static String key(String written) {
+        String address = TransportAddress.parse(written, "").address();
+        int end = address.indexOf(']');
+        try {
+            return address.startsWith("[") && end > 0
+                    ? "[" + InetAddress.getByName(address.substring(0, end + 1)).getHostAddress()
+                            + address.substring(end)
+                    : address;
+        } catch (UnknownHostException invalid) {
+            return address;
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package org.consort.host.base.runtime;
+
+import java.io.IOException;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Hashtable;
+import java.util.List;
+import java.util.Map;
+import javax.naming.Context;
+import javax.naming.NameNotFoundException;
+import javax.naming.NamingException;
+import javax.naming.directory.Attribute;
+import javax.naming.directory.DirContext;
+import javax.naming.directory.InitialDirContext;
+
+/**
+ * Asks name servers for the addresses of a host, with the JDK's DNS client. {@code InetAddress} would answer from a cache that only a setting for the whole
+ * JVM can turn off. The methods block.
+ *
+ * @param servers a URL of the JNDI DNS provider
+ * @param configuration the lines of {@code resolv.conf}, for the search list, which that client ignores
+ */
+record DnsLookup(String servers, List<String> configuration) {
+
+    private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
+
+    /** Uses the name servers of this machine. */
+    static DnsLookup ofSystem() throws IOException {
+        return new DnsLookup(
+                "dns:",
+                Files.exists(RESOLV_CONF) ? Files.readAllLines(RESOLV_CONF, StandardCharsets.ISO_8859_1) : List.of());
+    }
+
+    /** Returns the host's IPv4 addresses, or else its IPv6 addresses. */
+    List<String> addressesOf(String host) throws IOException {
+        try {
+            DirContext dns = new InitialDirContext(new Hashtable<>(Map.of(
+                    Context.INITIAL_CONTEXT_FACTORY,
+                    "com.sun.jndi.dns.DnsContextFactory",
+                    Context.PROVIDER_URL,
+                    servers,
+                    "com.sun.jndi.dns.timeout.initial",
+                    "500",
+                    "com.sun.jndi.dns.timeout.retries",
+                    "2")));
+            try {
+                for (String name : namesToTry(host)) {
+                    List<String> found = query(dns, name);
+                    if (!found.isEmpty()) {
+                        return found;
+                    }
+                }
+            } finally {
+                dns.close();
+            }
+        } catch (NamingException e) {
+            throw new IOException("no answer from the name server: " + e.getExplanation(), e);
+        }
+        throw new UnknownHostException(host);
+    }
+
+    /** In the order of resolv.conf(5). */
+    List<String> namesToTry(String host) {
+        if (host.endsWith(".")) {
+            return List.of(host);
+        }
+        List<String> domains = List.of();
+        int dots = 1;
+        for (String line : configuration) {
+            List<String> words = List.of(line.strip().split("\\s+", -1));
+            if (words.get(0).equals("search") || words.get(0).equals("domain")) {
+                domains = words.subList(1, words.size());
+            }
+            for (String option : words.get(0).equals("options") ? words : List.<String>of()) {
+                dots = option.matches("ndots:\\d{1,2}") ? Integer.parseInt(option.substring("ndots:".length())) : dots;
+            }
+        }
+        List<String> names = new ArrayList<>();
+        domains.stream().filter(domain -> !domain.equals(".")).forEach(domain -> names.add(host + "." + domain));
+        names.add(host.chars().filter(c -> c == '.').count() >= dots ? 0 : names.size(), host);
+        return names;
+    }
+
+    private static List<String> query(DirContext dns, String name) throws NamingException {
+        try {
+            for (String type : List.of("A", "AAAA")) {
+                Attribute records = dns.getAttributes(name, new String[] {type}).get(type);
+                if (records != null) {
+                    return Collections.list(records.getAll()).stream()
+                            .map(String::valueOf)
+                            .toList();
+                }
+            }
+            return List.of();
+        } catch (NameNotFoundException e) {
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package org.consort.host.base.runtime;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class DnsLookupTest {
+
+    private static final List<String> OF_A_POD = List.of("search other.local svc.local", "options ndots:2 timeout:1");
+    private static final int HEADER_BYTES = 12;
+
+    private volatile int lastByte = 1;
+
+    @Test
+    void it_follows_the_search_list_and_caches_nothing() throws Exception {
+        try (DatagramSocket server = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
+            new Thread(() -> serve(server)).start();
+            DnsLookup lookup = new DnsLookup("dns://127.0.0.1:" + server.getLocalPort(), OF_A_POD);
+
+            assertEquals(List.of("10.0.0.1"), lookup.addressesOf("shop"));
+            lastByte = 2;
+            assertEquals(List.of("10.0.0.2"), lookup.addressesOf("shop"));
+            assertThrows(UnknownHostException.class, () -> lookup.addressesOf("mail"));
+        }
+    }
+
+    @Test
+    void a_name_with_enough_dots_is_tried_first() {
+        DnsLookup lookup = new DnsLookup("dns:", OF_A_POD);
+
+        assertEquals(List.of("a.b.other.local", "a.b.svc.local", "a.b"), lookup.namesToTry("a.b"));
+        assertEquals("a.b.c", lookup.namesToTry("a.b.c").get(0));
+        assertEquals(List.of("a."), lookup.namesToTry("a."));
+    }
+
+    /** Knows only shop.svc.local. See RFC 1035, section 4.1. */
+    private void serve(DatagramSocket server) {
+        try {
+            while (true) {
+                DatagramPacket query = new DatagramPacket(new byte[512], 512);
+                server.receive(query);
+                String question =
+                        new String(query.getData(), HEADER_BYTES, query.getLength() - HEADER_BYTES, ISO_8859_1);
+                ByteBuffer answer = ByteBuffer.wrap(query.getData()).position(query.getLength());
+                boolean isKnown = question.startsWith("\4shop\3svc\5local\0");
+                answer.putShort(2, (short) (isKnown ? 0x8580 : 0x8583));
+                if (isKnown) {
+                    answer.putShort(6, (short) 1)
+                            .putShort((short) 0xc00c)
+                            .putInt(0x0001_0001)
+                            .putInt(30);
+                    answer.putShort((short) 4).put(new byte[] {10, 0, 0, (byte) lastByte});
+                }
+                server.send(new DatagramPacket(answer.array(), answer.position(), query.getSocketAddress()));
+            }
+        } catch (IOException closed) {
+            // The test is over.
+        }
+    }
+}
