@@ -123,7 +123,8 @@
 
     <!-- The default tier of tests: see docs/internals/testing.md. -->
     <excludedGroups>full,outside</excludedGroups>
-    <consort.scale>0.05</consort.scale>
+    <consort.scale>0.02</consort.scale>
+    <spotless.check.skip>true</spotless.check.skip>
     <consort.fresh>false</consort.fresh>
     <!-- Two JVMs share the classes of a module. Most of them end before the optimizing compiler has paid for itself. -->
     <forkCount>2</forkCount>
@@ -812,6 +813,7 @@ Consort-Holds: node
       <properties>
         <excludedGroups>soak,outside</excludedGroups>
         <consort.scale>0.25</consort.scale>
+        <spotless.check.skip>false</spotless.check.skip>
         <consort.fresh>true</consort.fresh>
         <forkCount>1</forkCount>
         <test.tuning/>

@@ -22,10 +22,12 @@ import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
 import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.Trace;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each run has at least 1,000 consecutive collective operations, while members crash, pause and are cut off, and the stack and the model change. */
+@Tag("full")
 class CollectivesTest {
 
     private static final int MEMBERS = CollectivesWorkload.SIZE + 1;

@@ -8,11 +8,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.consort.testkit.sim.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Direct messages between whole nodes that crash, pause and are cut off, while links break and the stack, the transport and its bundle change. */
+@Tag("full")
 class DirectMessagesTest {
 
     @ParameterizedTest

@@ -20,10 +20,12 @@ import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The table in {@code docs/reference/guarantees.md}: how many members may fail. */
+@Tag("full")
 class FailureTableTest {
 
     private static final int SEEDS = Seeds.scaled(3);

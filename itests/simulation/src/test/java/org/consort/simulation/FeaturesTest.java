@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Features are installed, updated and removed, while runtimes fail, members crash, pause and are cut off, and all nodes restart. The seed
  * selects the ring, the quorum protocol, or the quorum protocol with logs on disk. Planted flaws are caught.
  */
+@Tag("full")
 class FeaturesTest {
 
     private static final int MAX_SEEDS = 40;
@@ -52,7 +53,6 @@ class FeaturesTest {
     }
 
     @Test
-    @Tag("full")
     void features_pass_fresh_seeds() {
         pass(Seeds.fresh("features", 2));
     }
@@ -79,7 +79,6 @@ class FeaturesTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    @Tag("full")
     void a_planted_flaw_is_caught(FeaturesFlaw flaw) {
         for (long seed = 1; seed <= MAX_SEEDS; seed++) {
             FeaturesRun run = new FeaturesRun(seed, flaw, true);

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bare protocols with up to 64 members. */
+@Tag("full")
 class LargeGroupTest {
 
     private static final long NEVER_SUSPECTED_MILLIS = 600_000;
@@ -187,7 +188,6 @@ class LargeGroupTest {
     }
 
     @FixedSeeds(6)
-    @Tag("full")
     void random_schedules_have_no_violation(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.MANY::pass);
         seeds.forEach(RingRuns.MANY_BYPASS::pass);

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A client without a member's certificate gets no link over TLS, learns nothing, and disturbs existing links for no
  * longer than one attempt takes.
  */
+@Tag("full")
 class TlsAttackTest {
 
     private static final String PAYLOAD = "attack at dawn, by the northern gate";
@@ -311,7 +312,6 @@ class TlsAttackTest {
     }
 
     @Test
-    @Tag("full")
     void a_flood_of_half_handshakes_is_bounded_and_ends() throws IOException {
         Socket[] sockets = new Socket[600];
         for (int i = 0; i < sockets.length; i++) {
@@ -333,7 +333,6 @@ class TlsAttackTest {
     }
 
     @Test
-    @Tag("full")
     void renewed_certificates_are_taken_for_new_links_and_leave_the_old_ones_alone() {
         String before = String.valueOf(victim.statistics().get("tls.valid.until"));
         authority.member(B.name(), as -> as.notAfter(Instant.parse("2100-01-01T00:00:00Z")));

@@ -65,6 +65,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Client a is root. Client b is the user "u", who may read [a, e) and write [a, c). */
+@Tag("full")
 class AuthTest extends ThreeServers {
 
     private String token;
@@ -174,7 +175,6 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    @Tag("full")
     void a_call_without_a_login_or_a_request_does_not_last() {
         var anonymous = clients.get(2).watchStream();
         var silent = a.open("v3lockpb.Lock/Lock", LockResponse.getDefaultInstance());
@@ -267,7 +267,6 @@ class AuthTest extends ThreeServers {
 
     /** A user without roles may keep a stream open for any length of time. */
     @Test
-    @Tag("full")
     void idle_calls_without_permissions_cannot_block_a_login() throws IOException {
         auth("UserAdd", UserAddRequest.newBuilder().setName("idle").setPassword("secret"));
         EtcdServer server = start(consort.group("a"), Map.of());
@@ -288,7 +287,6 @@ class AuthTest extends ThreeServers {
 
     /** These bytes are no transaction, so only a server that parses them reports that. */
     @Test
-    @Tag("full")
     void a_transaction_without_permissions_is_not_parsed() {
         auth("UserAdd", UserAddRequest.newBuilder().setName("idle").setPassword("secret"));
         PutRequest.Builder invalid = putOf("k", "\7");
@@ -305,7 +303,6 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    @Tag("full")
     void a_large_json_body_without_permissions_is_not_parsed() throws Exception {
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create(start(consort.group("a"), Map.of()).url() + "/v3/kv/put"))
@@ -320,7 +317,6 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    @Tag("full")
     void a_large_request_passes_at_a_node_that_has_yet_to_learn_its_permission() {
         auth("UserRevokeRole", UserRevokeRoleRequest.newBuilder().setName("u").setRole("u"));
         TestClient client = clients.get(2).with("token", token);
@@ -354,7 +350,6 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    @Tag("full")
     void a_large_request_with_a_stale_token_is_told_to_log_in_again() throws IOException {
         auth("UserChangePassword", PasswordRequest.newBuilder().setName("u").setPassword("new"));
         EtcdServer server = start(consort.group("a"), Map.of("buffers.limit.mb", "4"));
@@ -390,7 +385,6 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    @Tag("full")
     void a_remembered_login_admits_only_the_current_password_of_that_user() {
         logIn(a, "u", "secret");
         assertFails(EtcdError.AUTH_FAILED, () -> logIn(a, "u", "wrong"));
