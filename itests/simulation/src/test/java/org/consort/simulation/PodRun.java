@@ -135,7 +135,7 @@ final class PodRun {
             case KILL -> some().forEach(this::restart);
             case ROLL_OUT -> List.copyOf(pods).forEach(this::replace);
             case SCALE_TO_ZERO -> scaleToZero();
-            case REMOVE -> remove(some());
+            case REMOVE -> remove(random.chance(0.5) ? some() : allBut(random.pick(pods)));
             case HIDE_SURVIVOR -> hideSurvivor();
             case ROLL_OUT_BESIDE_PARTITION -> rollOutBesidePartition();
             case DNS_OUTAGE -> outage();
@@ -202,9 +202,9 @@ final class PodRun {
         List<Runnable> steps = new ArrayList<>(List.of(() -> partition(removed)));
         steps.add(random.below(2), () -> removed.forEach(this::unlist));
         steps.get(0).run();
-        pass(pods.isEmpty() || random.chance(0.5) ? 0 : random.between(0, 20_000));
-        if (random.chance(0.3)) {
-            long millis = random.between(1_000, 40_000);
+        pass(pods.isEmpty() || random.chance(0.3) ? 0 : random.between(0, 30_000));
+        if (random.chance(0.4)) {
+            long millis = random.between(1_000, random.chance(0.5) ? 5_000 : 40_000);
             removed.forEach(pod -> pause(pod, millis));
         }
         steps.get(1).run();
@@ -227,7 +227,7 @@ final class PodRun {
         } else {
             pause(survivor, millis);
         }
-        lose(pods.stream().filter(pod -> pod != survivor).toList(), 0);
+        lose(allBut(survivor), 0);
         pass(millis);
         repair();
     }
@@ -236,7 +236,7 @@ final class PodRun {
         if (replicas > 2) {
             SimMachine apart = random.pick(pods);
             partition(List.of(apart));
-            pods.stream().filter(pod -> pod != apart).toList().forEach(this::replace);
+            allBut(apart).forEach(this::replace);
             pass(random.between(0, 40_000));
             repair();
         }
@@ -263,6 +263,10 @@ final class PodRun {
             chosen.remove(random.below(chosen.size()));
         }
         return chosen;
+    }
+
+    private List<SimMachine> allBut(SimMachine spared) {
+        return pods.stream().filter(pod -> pod != spared).toList();
     }
 
     private void replenish() {

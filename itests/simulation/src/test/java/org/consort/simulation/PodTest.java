@@ -69,6 +69,58 @@ class PodTest {
     }
 
     @Test
+    void new_pods_found_no_group_beside_a_listed_majority() {
+        deploy();
+        Stream.of("a", "b", "c").forEach(name -> site.machine(name).kill(true));
+        list("a", "b", "d", "e", "f");
+        start("d", "e", "f");
+        pass(60);
+        assertEquals(Group.State.JOINING, group("d").state());
+    }
+
+    @Test
+    void a_blocked_member_names_a_new_pod_that_has_stopped_asking() {
+        deploy();
+        Stream.of("b", "c").forEach(name -> site.machine(name).kill(true));
+        list("a", "d");
+        start("d");
+        pass(6);
+        site.machine("d").kill(false);
+        pass(30);
+        assertTrue(
+                group("a").stateDetail().contains("it waits for sim-d,"),
+                group("a").stateDetail());
+    }
+
+    @Test
+    void a_sole_member_that_was_paused_serves_only_after_a_lookup() {
+        list("a");
+        site.machine("a").start(SETTINGS.with("found.quorum", "1"));
+        pass(20);
+        assertTogether("a");
+        site.setNameServer(node -> Optional.empty());
+        site.machine("a").pause(20_000);
+        pass(19);
+        assertFalse(ask("a", group -> group.submit(ByteBuffer.allocate(1))).isDone());
+        list("a");
+        pass(2);
+        assertTogether("a");
+    }
+
+    @Test
+    void a_listed_member_confirms_the_others_only_until_it_is_cut_off() {
+        deploy();
+        list("c");
+        pass(20);
+        for (String removed : List.of("a", "b")) {
+            var unused = site.cut(site.machine(removed), site.machine("c"));
+            site.machine(removed).pause(4_000);
+        }
+        pass(5);
+        assertFalse(ask("a", Group::readPoint).isDone());
+    }
+
+    @Test
     void new_pods_that_have_met_a_survivor_wait_for_it() {
         deploy();
         Stream.of("b", "c").forEach(name -> site.machine(name).kill(true));

@@ -185,7 +185,7 @@ class DiscoveryTest {
                 .with("found.quorum", "2")
                 .with("unlisted.timeout.ms", "60000");
         Map.of(
-                        "6 times", pods.with("unlisted.timeout.ms", "1"),
+                        "7 times", pods.with("unlisted.timeout.ms", "1"),
                         "policy=majority", pods.with("policy", "last-survivor"),
                         "looked up", pods.seeds("at-a").with("found.quorum", "0"))
                 .forEach((because, settings) -> {

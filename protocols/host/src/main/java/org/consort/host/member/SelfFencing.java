@@ -1,9 +1,8 @@
 package org.consort.host.member;
 
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.admission.discovery.GroupSearch;
@@ -20,7 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a member from serving when the platform may have removed it, because other nodes then continue without it. It serves while the {@link Listing}
- * confirms it. If the lookups fail, it also serves while its group is <em>complete</em>: no node outside it may have the state. Group's thread.
+ * confirms it. If the lookups fail, it goes on serving while its group is <em>complete</em>: no node outside it may have the state, and all members
+ * are in contact. Once it has stopped, it needs a lookup. Group's thread.
  */
 final class SelfFencing implements MembershipListener {
 
@@ -33,13 +33,33 @@ final class SelfFencing implements MembershipListener {
     private final CrashReports crashReports;
     private final Listing listing;
 
-    /** Members that were out of contact a moment ago. They may have continued without this one, which takes a while to find out. */
-    private final Map<MemberId, Long> doubtedUntilNanos = new HashMap<>();
+    /** A longer gap between two ticks is a pause of this process. */
+    private final long pauseNanos;
 
+    private final Map<MemberId, Contact> contacts = new HashMap<>();
     private long joinedNanos;
     private long tickedNanos;
+    private long resumedNanos = Long.MIN_VALUE / 2;
+
+    /** Frames that arrive now were sent at about this time, or later. It stands still while those from before a pause are read. */
+    private long sentNanos;
+
+    private long servesUntilNanos;
     private long forces;
     private boolean isFenced;
+
+    /** When another member last worked with this one. */
+    private static final class Contact {
+        long nanos;
+        long frames;
+
+        /** A member that was suspected may have continued without this one, which takes a while to find out. */
+        long doubtedUntilNanos = Long.MIN_VALUE;
+
+        Contact(long nanos) {
+            this.nanos = nanos;
+        }
+    }
 
     SelfFencing(MemberContext context, GroupState state, Peers peers, GroupSearch search, CrashReports crashReports) {
         this.context = context;
@@ -48,12 +68,16 @@ final class SelfFencing implements MembershipListener {
         this.search = search;
         this.crashReports = crashReports;
         this.listing = search.listing();
+        this.pauseNanos = context.settings().timing().suspicionNanos() / 3;
     }
 
     @Override
     public void joined(View view) {
         joinedNanos = context.now();
         tickedNanos = joinedNanos;
+        sentNanos = joinedNanos;
+        // A side that admits a node has a lease. Until the first tick has run, so has this member.
+        servesUntilNanos = joinedNanos + 1;
         forces = View.forces(view.line());
         tick(joinedNanos);
     }
@@ -64,6 +88,7 @@ final class SelfFencing implements MembershipListener {
         if (listing.isEnabled() && View.forces(view.line()) > forces) {
             forces = View.forces(view.line());
             crashReports.missingHaveEnded();
+            servesUntilNanos = context.now() + listing.leaseNanos();
         }
     }
 
@@ -71,35 +96,46 @@ final class SelfFencing implements MembershipListener {
         if (!listing.isEnabled() || state.isDurable()) {
             return;
         }
-        boolean isComplete = findDoubted(nowNanos) && state.missing().names().isEmpty();
-        List<String> trusted = new ArrayList<>();
-        state.view().members().stream()
-                .filter(member -> !doubtedUntilNanos.containsKey(member.id()))
-                .forEach(member -> trusted.addAll(member.addresses().values()));
-        search.watchListing(trusted, nowNanos);
-        long untilNanos =
-                isComplete && !listing.isDenied() ? nowNanos + listing.leaseNanos() : listing.confirmedUntilNanos();
-        if (nowNanos < untilNanos) {
+        updateContacts(nowNanos);
+        Map<String, Long> contactNanos = new HashMap<>();
+        long completeNanos = sentNanos;
+        for (Member member : state.view().members()) {
+            Contact contact = contacts.get(member.id());
+            long lastNanos = contact == null ? nowNanos : contact.nanos;
+            member.addresses().values().forEach(address -> contactNanos.put(address, lastNanos));
+            completeNanos = Math.min(completeNanos, lastNanos);
+        }
+        search.watchListing(contactNanos, nowNanos);
+        if (nowNanos < servesUntilNanos && state.missing().names().isEmpty() && !listing.isDenied()) {
+            servesUntilNanos = Math.max(servesUntilNanos, completeNanos + listing.leaseNanos());
+        }
+        servesUntilNanos = Math.max(servesUntilNanos, listing.leaseEndNanos());
+        if (nowNanos < servesUntilNanos) {
             isFenced = false;
-            state.fence(untilNanos, "");
+            state.fence(servesUntilNanos, "");
         } else {
-            stopServing(untilNanos, nowNanos);
+            stopServing(servesUntilNanos, nowNanos);
         }
     }
 
-    /** Returns true if no member is doubted. */
-    private boolean findDoubted(long nowNanos) {
-        boolean wasPaused = nowNanos - tickedNanos > listing.leaseNanos();
-        tickedNanos = nowNanos;
-        for (Peer peer : peers.members()) {
-            if (wasPaused || peer.isSuspected() || peer.isPausing(nowNanos)) {
-                doubtedUntilNanos.put(peer.id, nowNanos + listing.quietNanos());
-            }
+    private void updateContacts(long nowNanos) {
+        if (nowNanos - tickedNanos > pauseNanos) {
+            resumedNanos = nowNanos;
+        } else if (tickedNanos - resumedNanos > pauseNanos) {
+            sentNanos = tickedNanos;
         }
-        doubtedUntilNanos
-                .entrySet()
-                .removeIf(each -> each.getValue() <= nowNanos || !state.view().contains(each.getKey()));
-        return doubtedUntilNanos.isEmpty();
+        tickedNanos = nowNanos;
+        contacts.keySet().removeIf(id -> !state.view().contains(id));
+        for (Peer peer : peers.members()) {
+            Contact contact = contacts.computeIfAbsent(peer.id, id -> new Contact(sentNanos));
+            if (peer.isSuspected()) {
+                contact.doubtedUntilNanos =
+                        nowNanos + context.settings().timing().suspicionNanos();
+            } else if (peer.receivedFrames() != contact.frames && nowNanos >= contact.doubtedUntilNanos) {
+                contact.nanos = sentNanos;
+            }
+            contact.frames = peer.receivedFrames();
+        }
     }
 
     /** A member that is not listed ends, so that it can't win a merge. Its node retains the state, in case the lookups list it again. */

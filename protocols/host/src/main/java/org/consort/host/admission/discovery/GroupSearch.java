@@ -2,8 +2,10 @@ package org.consort.host.admission.discovery;
 
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.consort.Member;
@@ -90,9 +92,9 @@ public final class GroupSearch {
         return listing;
     }
 
-    /** Keeps the listing up to date. Call it at every tick, with the addresses that confirm this node. */
-    public void watchListing(List<String> trusted, long nowNanos) {
-        listing.confirmBy(trusted, nowNanos);
+    /** Keeps the listing up to date. Call it at every tick, with the argument of {@link Listing#confirmBy}. */
+    public void watchListing(Map<String, Long> contactNanos, long nowNanos) {
+        listing.confirmBy(contactNanos, nowNanos);
         discovery.startLookup();
     }
 
@@ -115,7 +117,9 @@ public final class GroupSearch {
     /** Begins a round if one is due, and gives up on addresses that have not answered in time. */
     public void tick(long nowNanos) {
         if (listing.isEnabled()) {
-            watchListing(paths.own(), nowNanos);
+            Map<String, Long> own = new HashMap<>();
+            paths.own().forEach(address -> own.put(address, nowNanos));
+            watchListing(own, nowNanos);
         }
         if (!inRound && nowNanos >= nextRoundNanos && discovery.isReady()) {
             beginRound(nowNanos);

@@ -289,7 +289,9 @@ public final class Seeds {
         own.get().forEach(address -> answering.put(address, selfId));
         for (Seed seed : all.values()) {
             if (seed.id.isPresent() && (seed.status == Status.NOT_IN || seed.status == Status.TURNED_AWAY)) {
-                answering.put(seed.address, seed.id.get());
+                if (listing.isListed(seed.address)) {
+                    answering.put(seed.address, seed.id.get());
+                }
                 seed.hadState = seed.status == Status.TURNED_AWAY || seed.copy.exists();
             }
         }

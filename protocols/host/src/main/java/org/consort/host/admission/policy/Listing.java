@@ -3,7 +3,6 @@ package org.consort.host.admission.policy;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -45,7 +44,8 @@ public final class Listing {
     private long watchedSinceNanos;
 
     private String failure = "";
-    private Set<String> ours = Set.of();
+    private Map<String, Long> ours = Map.of();
+    private long leaseEndNanos = NEVER;
     private Map<String, MemberId> answers = Map.of();
     private long answersSinceNanos;
 
@@ -89,24 +89,35 @@ public final class Listing {
         failure = why;
     }
 
-    /** These addresses confirm this node from now on, if they are listed. */
-    public void confirmBy(Collection<String> addresses, long nowNanos) {
-        ours = keys(addresses);
+    /**
+     * Sets the addresses that confirm this node if they are listed.
+     *
+     * @param contactNanos for each, when the node there last worked with this one. Its listing says nothing about the time after that
+     */
+    public void confirmBy(Map<String, Long> contactNanos, long nowNanos) {
+        ours = new HashMap<>();
+        contactNanos.forEach((address, lastNanos) -> {
+            if (nowNanos - lastNanos < leaseNanos()) {
+                ours.put(key(address), lastNanos);
+            }
+        });
         confirm(nowNanos);
     }
 
     private void confirm(long nowNanos) {
-        if (!Collections.disjoint(latest, ours)) {
-            if (latestNanos - confirmedNanos > timeoutNanos / GAPS_PER_TIMEOUT) {
-                watchedSinceNanos = nowNanos;
+        ours.forEach((address, contactNanos) -> {
+            if (latest.contains(address)) {
+                if (latestNanos - confirmedNanos > timeoutNanos / GAPS_PER_TIMEOUT) {
+                    watchedSinceNanos = nowNanos;
+                }
+                confirmedNanos = latestNanos;
+                leaseEndNanos = Math.max(leaseEndNanos, Math.min(latestNanos, contactNanos) + leaseNanos());
             }
-            confirmedNanos = latestNanos;
-        }
+        });
     }
 
-    /** When the lease ends. */
-    public long confirmedUntilNanos() {
-        return confirmedNanos + leaseNanos();
+    public long leaseEndNanos() {
+        return leaseEndNanos;
     }
 
     /** Whether the last successful lookup has not confirmed this node. */
@@ -120,7 +131,7 @@ public final class Listing {
             return "the lookup of the seeds fails (" + failure + ")";
         }
         return isDenied()
-                ? "the lookup of the seeds does not list " + String.join(" or ", new TreeSet<>(ours))
+                ? "the lookup of the seeds does not list " + String.join(" or ", new TreeSet<>(ours.keySet()))
                         + "; it must list every node that runs, ready or not"
                 : "the lookup of the seeds does not answer in time";
     }
@@ -129,18 +140,23 @@ public final class Listing {
 
     /** Whether the node at this address does not exist, whatever it says: the lookups have not listed it for the whole timeout. */
     public boolean excludes(String address) {
-        return isEnabled() && hasWatched() && !listed.containsKey(key(address));
+        return isEnabled() && hasWatched() && !isListed(address);
+    }
+
+    /** Whether a lookup within the timeout has listed this address. */
+    public boolean isListed(String address) {
+        return listed.containsKey(key(address));
     }
 
     private boolean hasWatched() {
         return confirmedNanos != NEVER && !isDenied() && confirmedNanos - watchedSinceNanos >= timeoutNanos;
     }
 
-    /** Records who answers now, by address and including this node. Call it whenever that is known, so that changes are noticed. */
+    /** Records who answers now, by address: this node, its members in reach, and other nodes that are {@linkplain #isListed listed}.
+     * Call it whenever that is known, so that changes are noticed. */
     public void answering(Map<String, MemberId> nodes, long nowNanos) {
         Map<String, MemberId> now = new HashMap<>();
         nodes.forEach((address, id) -> now.put(key(address), id));
-        now.keySet().retainAll(listed.keySet());
         if (!now.equals(answers)) {
             answers = now;
             answersSinceNanos = nowNanos;
@@ -154,11 +170,11 @@ public final class Listing {
 
     /**
      * Like {@link #doubt}, for a node that would found the group. A silent address may be that of a survivor, or of a node on a dead machine. It is taken
-     * for dead if the platform has replaced it: as many new nodes have met as {@code found.quorum} allows for, and they outnumber the silent ones.
+     * for dead if the platform has replaced it: as many new nodes have met as {@code found.quorum} allows for, and the silent ones are no quorum.
      */
     public String doubtOfFounder(int quorum, long nowNanos) {
         Set<String> silent = silent();
-        boolean areReplaced = !silent.isEmpty() && answers.size() >= 2 * quorum - 1 && answers.size() > silent.size();
+        boolean areReplaced = !silent.isEmpty() && answers.size() >= 2 * quorum - 1 && silent.size() < quorum;
         return areReplaced ? doubt(Set.of(), timeoutNanos, nowNanos) : doubt(nowNanos);
     }
 

@@ -5,6 +5,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -54,6 +55,8 @@ public final class RemainingCopies {
     private final Listing listing;
     private final Listener listener;
     private final Map<String, Asking> asking = new HashMap<>();
+    /** When they last asked, if the listing is enabled. */
+    private final Map<String, Long> askedNanos = new HashMap<>();
     /** Names of those that have asked in this round. */
     private final Set<String> confirmed = new HashSet<>();
     /** A round ends when something new is learned. Requests repeat its number, since old ones can arrive late. */
@@ -101,6 +104,9 @@ public final class RemainingCopies {
         if (!context.isServing() || request.copy().isDurable() || asking.size() >= LIMIT) {
             asking.remove(id.name());
             return;
+        }
+        if (listing.isEnabled()) {
+            askedNanos.put(id.name(), nowNanos);
         }
         Asking now = new Asking(request.joiner(), Set.copyOf(request.others()), request.copy());
         if (!now.equals(asking.put(id.name(), now))) {
@@ -190,7 +196,14 @@ public final class RemainingCopies {
         state.view().members().stream()
                 .filter(this::isReachable)
                 .forEach(member -> answering.putAll(Listing.entries(member)));
-        asking.values().forEach(other -> answering.putAll(Listing.entries(other.node())));
+        askedNanos.keySet().retainAll(asking.keySet());
+        askedNanos.forEach((name, lastNanos) -> {
+            Member node = Objects.requireNonNull(asking.get(name)).node();
+            if (nowNanos - lastNanos < listing.quietNanos()
+                    && node.addresses().values().stream().anyMatch(listing::isListed)) {
+                answering.putAll(Listing.entries(node));
+            }
+        });
         listing.answering(answering, nowNanos);
         doubt = listing.doubt(nowNanos);
         if (!doubt.isEmpty()) {

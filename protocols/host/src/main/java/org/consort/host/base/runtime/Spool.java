@@ -19,7 +19,9 @@ public final class Spool extends OutputStream {
 
     private static final Logger LOG = LoggerFactory.getLogger(Spool.class);
     private static final int PIECE_BYTES = 1 << 18;
-    private static final int MEMORY_LIMIT_BYTES = 1 << 23;
+
+    /** How much a spool keeps in memory by default. */
+    public static final int MEMORY_LIMIT_BYTES = 1 << 23;
 
     private final DataDirectory directory;
     private final long fallbackBytes;

@@ -39,7 +39,6 @@ import org.slf4j.LoggerFactory;
 public final class StateRescue {
     private static final Logger LOG = LoggerFactory.getLogger(StateRescue.class);
     private static final long RETRY_NANOS = 2_000_000_000L;
-    private static final long SPOOL_BYTES = 1 << 23;
 
     private final GroupContext host;
     private final String group;
@@ -183,7 +182,7 @@ public final class StateRescue {
         snapshots.forEach((name, snapshot) -> {
             Spool spool = new Spool(
                     directory,
-                    SPOOL_BYTES,
+                    Spool.MEMORY_LIMIT_BYTES,
                     MemoryShare.STATE.of(host.environment().heapBytes()));
             spools.put(name, spool);
             try (snapshot) {
@@ -204,10 +203,10 @@ public final class StateRescue {
             return;
         }
         spools.keySet().removeAll(omitted.keySet());
-        writeFailed(LocalSnapshot.of(head, spools, host.executors().transfer(), directory), omitted);
+        writeSpooled(LocalSnapshot.of(head, spools, host.executors().transfer(), directory), omitted);
     }
 
-    private void writeFailed(LocalSnapshot copy, Map<String, Throwable> omitted) {
+    private void writeSpooled(LocalSnapshot copy, Map<String, Throwable> omitted) {
         String without = omitted.isEmpty() ? "" : ", without the models " + omitted;
         try {
             LOG.warn(

@@ -45,7 +45,7 @@ public record HostSettings(
     public static final long MAX_WINDOW_BYTES = 1L << 28;
 
     private static final long MAX_BACKOFF_FACTOR = 30;
-    private static final long UNLISTED_FACTOR = 6;
+    private static final long UNLISTED_FACTOR = 7;
     private static final long MILLI = 1_000_000L;
     private static final long KIB = 1L << 10;
     private static final long MIB = 1L << 20;
@@ -278,7 +278,7 @@ public record HostSettings(
                 unlistedMillis(settings, suspicion) * MILLI);
     }
 
-    /** Within half of this time, removed members have to miss the others, and their holders have to give up their locks. */
+    /** In the sixth of this time by which the others outwait a lease, holders have to give up their locks. A short pause may delay that. */
     private static long unlistedMillis(Settings settings, long suspicion) {
         long unlisted = settings.number("unlisted.timeout.ms", 0, 0, 3_600_000);
         if (unlisted > 0 && unlisted < UNLISTED_FACTOR * suspicion) {

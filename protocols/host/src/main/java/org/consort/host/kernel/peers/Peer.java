@@ -66,6 +66,8 @@ public final class Peer {
     /** If it is the first seed: how many probes were due since its last frame. */
     private long silentProbes;
 
+    private long receivedFrames;
+
     private boolean hasCrashed;
     private boolean refusesConnections;
     private boolean hasDiedInContact;
@@ -203,6 +205,7 @@ public final class Peer {
     /** A frame has arrived from it. */
     public void frameReceived() {
         silentProbes = 0;
+        receivedFrames++;
         Liveness watched = sign;
         if (watched != null) {
             watched.alive();
@@ -217,6 +220,10 @@ public final class Peer {
     public boolean skipsProbe(long periods) {
         silentProbes += silentProbes == 0 ? 1 : periods;
         return isMember() && isOutboundUp && isAlive() && silentProbes <= 2;
+    }
+
+    public long receivedFrames() {
+        return receivedFrames;
     }
 
     public NetworkPath path() {
