@@ -28,7 +28,7 @@ public interface Codec<T> {
      * maps. The bytes never name a class.
      *
      * <p>A record may be renamed, and may reorder, gain and lose components. Unknown components are ignored. Missing ones are empty if they are optionals,
-     * collections or arrays, and otherwise zero or null. Decoding throws {@link IllegalArgumentException}, which names the record, if the type of a
+     * lists, sets, maps or arrays, and otherwise zero or null. Decoding throws {@link IllegalArgumentException}, which names the record, if the type of a
      * component has changed or no component is left. It also throws for a value of another type, such as a {@code Long} that is read as a {@code Double}.
      * The keys of a map can't gain or lose components.
      *

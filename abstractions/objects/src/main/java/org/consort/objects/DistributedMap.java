@@ -289,8 +289,21 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         byte[] bytes = encodeValue(wanted);
         return row -> {
             V stored = value(row);
-            return Objects.deepEquals(wanted, stored) || Arrays.equals(bytes, encodeValue(stored));
+            if (matches(stored, wanted, bytes)) {
+                return true;
+            }
+            if (!matches(value(row), stored, encodeValue(stored))) {
+                // A caller that reads and tries again would never succeed.
+                throw new IllegalArgumentException(
+                        "values of " + stored.getClass().getName()
+                                + " can't be compared, because they differ each time that they are read: use compute, or give the class an equals method that ignores that");
+            }
+            return false;
         };
+    }
+
+    private boolean matches(V stored, Object other, byte[] otherBytes) {
+        return Objects.deepEquals(other, stored) || Arrays.equals(otherBytes, encodeValue(stored));
     }
 
     @Override

@@ -97,7 +97,7 @@ public final class LeaderElection {
     }
 
     /**
-     * The leader as this member knows it, which may be out of date. Empty if there is none, or if this member is not
+     * The leader as this member knows it, which may be out of date. Empty if there is none, if it is withdrawing, or if this member is not
      * {@linkplain Group.State#ACTIVE active}. Sends no message.
      */
     public Optional<MemberId> leader() {
@@ -182,6 +182,7 @@ public final class LeaderElection {
                         .withLock(lease.handle());
                 table.submit(announcement, Deadline.interruptible(Long.MAX_VALUE))
                         .orThrow();
+                var unusedNotice = withdrawn.thenRun(() -> retract(lease));
                 if (!withdrawn.isDone() && lease.isValid()) {
                     task.run(lease);
                     Blocking.join(CompletableFuture.anyOf(withdrawn, interrupted));
@@ -201,6 +202,17 @@ public final class LeaderElection {
                 var unused = resigned.thenRun(resignation::close);
                 // The interrupt must not hit the next term.
                 Blocking.join(interrupted);
+            }
+        }
+
+        /** The lock is held until the task has ended. Observers should not count on this leader meanwhile. */
+        private void retract(Lease lease) {
+            if (lease.isValid()) {
+                var unused = table.database()
+                        .submit(Transaction.builder()
+                                .delete(table.name(), key)
+                                .withLock(lease.handle())
+                                .build());
             }
         }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -223,6 +224,19 @@ class DistributedMapTest {
         assertTrue(after.replace("k", read, next));
         assertFalse(before.remove("k", new V1.Cart(null, 1, List.of())));
         assertTrue(before.remove("k", new V1.Cart(null, 2, List.of())));
+    }
+
+    @Test
+    void a_value_that_is_never_read_twice_alike_is_not_compared() {
+        record Stamped(String product, UUID id) {
+            Stamped {
+                id = id == null ? UUID.randomUUID() : id;
+            }
+        }
+        DistributedMap.of(consort.group("a"), "s", String.class, V1.Line.class).put("k", new V1.Line("tea"));
+        var map = DistributedMap.of(consort.group("a"), "s", String.class, Stamped.class);
+
+        assertThrows(IllegalArgumentException.class, () -> map.remove("k", map.get("k")));
     }
 
     @Test

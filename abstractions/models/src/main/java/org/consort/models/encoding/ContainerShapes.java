@@ -155,6 +155,10 @@ final class ContainerShapes {
             for (int i = 0; i < count; i++) {
                 map.put(key.read(in), value.read(in));
             }
+            if (map.size() < count) {
+                throw new IllegalArgumentException(
+                        "two keys of a map are equal here: their record must not lose a component");
+            }
             in.leave();
             return map;
         }

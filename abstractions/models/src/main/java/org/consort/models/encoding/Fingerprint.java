@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.consort.spi.Utf8;
 import org.consort.spi.replication.TypeArguments;
@@ -26,22 +27,24 @@ final class Fingerprint {
 
     private final boolean withConstants;
     private final boolean isOutline;
+    private final Predicate<Class<?>> isStruct;
 
-    private Fingerprint(boolean withConstants, boolean isOutline) {
+    private Fingerprint(boolean withConstants, boolean isOutline, Predicate<Class<?>> isStruct) {
+        this.isStruct = isStruct;
         this.isOutline = isOutline;
         this.withConstants = withConstants;
     }
 
     /** @param withConstants whether the constants of enums count. They are stored by name, so none is ever read as another */
     static int of(List<Type> types, boolean withConstants) {
-        Fingerprint fingerprint = new Fingerprint(withConstants, false);
+        Fingerprint fingerprint = new Fingerprint(withConstants, false, Struct::isStruct);
         types.forEach(fingerprint::add);
         return (int) fingerprint.hash.getValue();
     }
 
     /** A hash that ignores the components of records, and where an application's classes are declared. */
-    static int outline(Type type) {
-        Fingerprint fingerprint = new Fingerprint(false, true);
+    static int outline(Type type, Predicate<Class<?>> isStruct) {
+        Fingerprint fingerprint = new Fingerprint(false, true, isStruct);
         fingerprint.add(type);
         return (int) fingerprint.hash.getValue();
     }
@@ -61,11 +64,11 @@ final class Fingerprint {
         if (raw.isArray()) {
             add("[]");
             add(raw.getComponentType());
-        } else if (isOutline && Struct.isStruct(raw)) {
+        } else if (isOutline && isStruct.test(raw)) {
             add("{}");
         } else if (records.contains(type)) {
             add("#" + records.indexOf(type));
-        } else if (Struct.isStruct(raw)) {
+        } else if (isStruct.test(raw)) {
             records.add(type);
             add("{");
             new Struct(type)

@@ -94,7 +94,7 @@ public final class PlainEncoding implements ValueEncoding {
         SoftReference<Shape> known = shapes.get(type);
         Shape shape = known == null ? null : known.get();
         if (shape == null) {
-            int fingerprint = lookup.isEvolving() ? Fingerprint.outline(type) : Fingerprint.of(List.of(type), false);
+            int fingerprint = lookup.isEvolving() ? lookup.outline(type) : Fingerprint.of(List.of(type), false);
             shape = type == void.class || type == Void.class
                     ? lookup.of(type)
                     : new WithHeader(lookup.of(type), type.getTypeName(), fingerprint);

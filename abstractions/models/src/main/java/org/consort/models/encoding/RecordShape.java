@@ -46,7 +46,7 @@ final class RecordShape implements Shape {
                 .mapToInt(i -> i)
                 .toArray();
         this.outlines = struct.parts().stream()
-                .mapToInt(part -> Fingerprint.outline(part.type()))
+                .mapToInt(part -> lookup.outline(part.type()))
                 .toArray();
         struct.parts().forEach(part -> positions.put(part.name(), positions.size()));
     }

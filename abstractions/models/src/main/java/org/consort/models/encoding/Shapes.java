@@ -41,11 +41,21 @@ record Shapes(boolean isEvolving, Optional<ValueEncoding> fallback) {
         return of(TypeArguments.of(type).resolve(type));
     }
 
+    /** A class with public fields may have annotations and defaults that only the fallback knows. */
+    boolean isStruct(Class<?> type) {
+        return type.isRecord() || fallback.isEmpty() && Struct.isStruct(type);
+    }
+
+    /** See {@link Fingerprint#outline}. */
+    int outline(Type type) {
+        return Fingerprint.outline(type, this::isStruct);
+    }
+
     private Shape ofClass(Class<?> type) {
         Optional<Shape> scalar = ScalarShapes.of(type);
         if (scalar.isPresent()) {
             return scalar.get();
-        } else if (Struct.isStruct(type)) {
+        } else if (isStruct(type)) {
             return new RecordShape(type, this);
         } else if (type.isArray()) {
             return ContainerShapes.array(type.getComponentType(), of(type.getComponentType()));
@@ -58,7 +68,7 @@ record Shapes(boolean isEvolving, Optional<ValueEncoding> fallback) {
     private Shape ofGeneric(ParameterizedType type) {
         Class<?> raw = TypeArguments.raw(type);
         Type[] arguments = type.getActualTypeArguments();
-        if (Struct.isStruct(raw)) {
+        if (isStruct(raw)) {
             return new RecordShape(type, this);
         } else if (raw == Optional.class) {
             return ContainerShapes.optional(of(arguments[0]));

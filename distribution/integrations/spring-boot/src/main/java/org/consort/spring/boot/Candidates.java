@@ -52,9 +52,6 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
     private final SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("consort-withdrawal-");
     private final Duration timeout;
 
-    /** The scheduled methods whose last call has given up. */
-    private final Map<Method, Skipped> skipped = new ConcurrentHashMap<>();
-
     /** Whether this thread calls the listeners of a {@link LeadershipEvent}, for which the election waits. */
     private final ThreadLocal<Boolean> isAnnouncing = ThreadLocal.withInitial(() -> false);
 
@@ -118,17 +115,14 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
             throw new IllegalStateException("the election '" + election + "' of " + method
                     + " was not known at the start: declare the bean with its class, or don't make it lazy");
         }
-        Skipped last = skipped.remove(method);
-        boolean isRepeated = last != null && System.nanoTime() - last.nanos() < timeout.toNanos();
-        if (candidate != null && candidate.call(invocation, isRepeated ? 0 : timeout.toNanos())) {
-            return;
-        }
-        long now = System.nanoTime();
-        if (last != null && now - last.warnedNanos() < WARNING_NANOS) {
-            skipped.put(method, new Skipped(now, last.warnedNanos()));
-            return;
-        } else if (isScheduled(method)) {
-            skipped.put(method, new Skipped(now, now));
+        if (candidate != null) {
+            Long warnedNanos = candidate.warnedNanos.get(method);
+            if (candidate.call(invocation, warnedNanos == null ? timeout.toNanos() : 0)
+                    || warnedNanos != null && System.nanoTime() - warnedNanos < WARNING_NANOS) {
+                return;
+            } else if (isScheduled(method)) {
+                candidate.warnedNanos.put(method, System.nanoTime());
+            }
         }
         LOG.warn(
                 "CONSORT-B102 calls of {} are skipped, because no instance is known to lead the election '{}': {}",
@@ -176,7 +170,7 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
 
     private CompletableFuture<Void> withdraw() {
         isRunning = false;
-        candidates.values().forEach(Candidate::changed);
+        candidates.values().forEach(Candidate::stopping);
         return CompletableFuture.allOf(candidates.values().stream()
                 .map(candidate -> CompletableFuture.runAsync(candidate.registration::close, threads))
                 .toArray(CompletableFuture<?>[]::new));
@@ -187,8 +181,6 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
         return isRunning;
     }
 
-    private record Skipped(long nanos, long warnedNanos) {}
-
     private final class Candidate {
 
         private final String name;
@@ -197,6 +189,9 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
         private LeaderElection.@Nullable Task task;
         private volatile @Nullable Term term;
         private volatile Registration registration = () -> {};
+
+        /** The scheduled methods that have given up since there last was a leader, and when that was last logged. */
+        private final Map<Method, Long> warnedNanos = new ConcurrentHashMap<>();
 
         /** Completes when it is worth checking again who leads. */
         private final AtomicReference<CompletableFuture<Void>> change =
@@ -241,6 +236,15 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
                     && Stream.of(ThreadRole.values()).noneMatch(ThreadRole::isCurrent);
         }
 
+        /** A call that closes the context can't finish first. */
+        void stopping() {
+            Term current = term;
+            if (current != null) {
+                current.disregardCaller();
+            }
+            changed();
+        }
+
         void changed() {
             Objects.requireNonNull(change.getAndSet(new CompletableFuture<>())).complete(null);
         }
@@ -275,7 +279,10 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
         void start() {
             CompletableFuture<Void> withdrawn = new CompletableFuture<>();
             Registration running = election.run(lease -> lead(lease, withdrawn));
-            Registration watching = election.listen(leader -> changed());
+            Registration watching = election.listen(leader -> {
+                leader.ifPresent(known -> warnedNanos.clear());
+                changed();
+            });
             registration = () -> {
                 watching.close();
                 withdrawn.complete(null);

@@ -173,12 +173,13 @@ final class ConsortProperties {
 
     /** So an instance never joins the group of another application that has got one of its addresses. */
     private String defaultGroupName() {
-        if (application.length() > MemberId.NAME_LIMIT) {
-            throw new ConsortPropertyException(
-                    "consort.group.name",
-                    "it is required, because spring.application.name is too long to name the group");
+        if (application.matches("[\\w.-]{0," + MemberId.NAME_LIMIT + "}")) {
+            return application.isEmpty() ? "main" : application;
         }
-        return application.isEmpty() ? "main" : application.replaceAll("[^\\w.-]", "-");
+        // The hash keeps names apart that differ only in what is left out.
+        String hash = "-%08x".formatted(application.hashCode());
+        String valid = application.replaceAll("[^\\w.-]", "-");
+        return valid.substring(0, Math.min(valid.length(), MemberId.NAME_LIMIT - hash.length())) + hash;
     }
 
     /** How long a call of an {@link IfLeader} method waits for the election. */

@@ -10,7 +10,7 @@ import java.lang.annotation.Target;
  * Skips calls of a bean's method unless this instance leads an election. It is meant for {@code @Scheduled} methods.
  *
  * <p>A call is skipped silently only if another instance leads. While none does, it waits for the election for up to {@code consort.leader.timeout}, and
- * then gives up with a warning. A scheduled method whose last call has just given up does not wait again, so that it does not hold up other jobs.
+ * then gives up with a warning. A scheduled method that has given up does not wait again until there has been a leader, so that it does not hold up other jobs.
  *
  * <p>When the application stops, running calls finish before another instance leads. When leadership is lost, they are interrupted.
  *

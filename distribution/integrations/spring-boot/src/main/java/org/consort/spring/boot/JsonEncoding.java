@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Optional;
 import java.util.function.Supplier;
+import org.consort.spi.replication.TypeArguments;
 import org.consort.spi.replication.ValueEncoding;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
@@ -12,11 +15,13 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
 
 /**
  * Encodes ordinary beans with a copy of the application's Jackson mapper. The copy ignores unknown properties, so that a bean can change between two
- * deployments. It never takes a class name from the bytes.
+ * deployments. It allows no polymorphic typing by class name.
  */
 final class JsonEncoding implements ValueEncoding {
 
@@ -33,6 +38,10 @@ final class JsonEncoding implements ValueEncoding {
 
         @Nullable
         Object read(byte[] json, Type type) throws IOException;
+
+        /** Returns the argument of {@link JsonLeaves}. */
+        @Nullable
+        Object tree(byte[] json) throws IOException;
     }
 
     private static Mapper find(BeanFactory beans) {
@@ -62,13 +71,25 @@ final class JsonEncoding implements ValueEncoding {
         }
     }
 
-    /** Jackson can write values that it can't read, such as those of an interface. They must not be stored. */
+    /** Jackson can write values that it can't read, or reads only in part. They must not be stored. */
     @Override
     public void write(@Nullable Object value, Type type, OutputStream out) throws IOException {
         byte[] json;
         try {
             json = mapper.get().write(value, type);
-            var unused = mapper.get().read(json, type);
+            Object read = mapper.get().read(json, type);
+            if (value != null
+                    && read != null
+                    && read.getClass() == TypeArguments.raw(type)
+                    && isSubclass(value, read)) {
+                throw new IOException(
+                        "it is a " + value.getClass().getName() + ", which needs @JsonTypeInfo with names");
+            }
+            Optional<String> lost = leaves(json).lostIn(leaves(mapper.get().write(read, type)));
+            if (lost.isPresent()) {
+                throw new IOException(
+                        "'" + lost.get() + "' would change. Give it a setter and an exact type, or @JsonIgnore");
+            }
         } catch (IOException | RuntimeException e) {
             throw new IllegalArgumentException(
                     "Jackson can't write and read this " + type.getTypeName() + ": " + e.getMessage(), e);
@@ -76,15 +97,33 @@ final class JsonEncoding implements ValueEncoding {
         out.write(json);
     }
 
+    /** The JDK's own subclasses, such as {@code Timestamp}, have serializers that cover them. */
+    private static boolean isSubclass(Object value, Object read) {
+        return !value.getClass().isInstance(read) && !read.getClass().getName().startsWith("java.");
+    }
+
+    /** Jackson converts between types, and would read a number as an enum's ordinal, or milliseconds as seconds. */
     @Override
     public @Nullable Object read(ByteBuffer in, Type type) {
         byte[] json = new byte[in.remaining()];
         in.get(json);
         try {
-            return mapper.get().read(json, type);
+            Object value = mapper.get().read(json, type);
+            byte[] again = mapper.get().write(value, type);
+            Optional<String> retyped =
+                    Arrays.equals(json, again) ? Optional.empty() : leaves(json).retypedIn(leaves(again));
+            if (retyped.isPresent()) {
+                throw new IOException(
+                        "'" + retyped.get() + "' was written with another type: give the changed property a new name");
+            }
+            return value;
         } catch (IOException | RuntimeException e) {
             throw new IllegalArgumentException("Jackson can't read a " + type.getTypeName() + ": " + e.getMessage(), e);
         }
+    }
+
+    private JsonLeaves leaves(byte[] json) throws IOException {
+        return new JsonLeaves(mapper.get().tree(json));
     }
 
     private record Jackson2(com.fasterxml.jackson.databind.ObjectMapper json) implements Mapper {
@@ -101,12 +140,21 @@ final class JsonEncoding implements ValueEncoding {
                             .disable(
                                     com.fasterxml.jackson.databind.DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
                                     com.fasterxml.jackson.databind.DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
-                                    com.fasterxml.jackson.databind.DeserializationFeature.ACCEPT_FLOAT_AS_INT));
+                                    com.fasterxml.jackson.databind.DeserializationFeature
+                                            .ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                            .enable(com.fasterxml.jackson.databind.SerializationFeature.FAIL_ON_EMPTY_BEANS));
         }
 
         @Override
         public byte[] write(@Nullable Object value, Type type) throws IOException {
             return json.writerFor(json.constructType(type)).writeValueAsBytes(value);
+        }
+
+        @Override
+        public @Nullable Object tree(byte[] bytes) throws IOException {
+            return json.readerFor(Object.class)
+                    .with(com.fasterxml.jackson.databind.DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+                    .readValue(bytes);
         }
 
         @Override
@@ -126,14 +174,22 @@ final class JsonEncoding implements ValueEncoding {
                                     BasicPolymorphicTypeValidator.builder().build())
                             .disable(
                                     DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
-                                    DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
-                                    DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+                                    DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                            .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                            .enable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
                             .build());
         }
 
         @Override
         public byte[] write(@Nullable Object value, Type type) {
             return json.writerFor(json.constructType(type)).writeValueAsBytes(value);
+        }
+
+        @Override
+        public @Nullable Object tree(byte[] bytes) {
+            return json.readerFor(Object.class)
+                    .with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+                    .readValue(bytes);
         }
 
         @Override

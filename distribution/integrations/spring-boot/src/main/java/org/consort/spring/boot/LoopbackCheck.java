@@ -18,7 +18,8 @@ final class LoopbackCheck {
     /** @throws ConsortPropertyException if the transport listens on loopback, and one of its seeds does not */
     static void check(String transport, Map<String, String> settings, List<String> seeds) {
         String bind = settings.getOrDefault("bind", "127.0.0.1");
-        if (settings.containsKey("advertised") || !isLoopback(bind)) {
+        // A proxy on this machine may pass connections on.
+        if (settings.keySet().containsAll(List.of("bind", "advertised")) || !isLoopback(bind)) {
             return;
         }
         for (String seed : seeds) {

@@ -60,6 +60,14 @@ final class Term {
         }
     }
 
+    /** The end of this term no longer waits for the current thread. */
+    void disregardCaller() {
+        locked(() -> {
+            callers.removeIf(Thread.currentThread()::equals);
+            returned.signalAll();
+        });
+    }
+
     void interruptCalls() {
         locked(() -> callers.forEach(Thread::interrupt));
     }

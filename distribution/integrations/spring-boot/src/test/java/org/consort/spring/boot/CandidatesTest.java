@@ -19,6 +19,7 @@ import org.consort.database.Database;
 import org.consort.database.LockHandle;
 import org.consort.database.LockInfo;
 import org.consort.junit.ConsortExtension;
+import org.consort.objects.LeaderElection;
 import org.consort.objects.Lease;
 import org.consort.processes.Await;
 import org.junit.jupiter.api.AfterEach;
@@ -37,6 +38,8 @@ import org.springframework.scheduling.annotation.Scheduled;
 
 class CandidatesTest {
 
+    private static final String ALONE =
+            "consort.node.name=n consort.transports.tcp.port=0 consort.group.seeds=127.0.0.1:1";
     private static final List<String> EVENTS = new CopyOnWriteArrayList<>();
 
     @RegisterExtension
@@ -112,7 +115,9 @@ class CandidatesTest {
         var closed = CompletableFuture.runAsync(context::close);
         Await.until("a refuses new calls", () -> !runs(a));
         Billing b = applications.start(consort.group("b"), Billing.class).getBean(Billing.class);
-        assertFalse(runs(b));
+        LeaderElection election = LeaderElection.of(consort.group("b"), "billing");
+        Await.until("a withdraws", () -> election.leader().isEmpty());
+        var waiting = CompletableFuture.supplyAsync(() -> runs(b));
 
         finish.release();
         CompletableFuture.allOf(job, closed).get();
@@ -120,7 +125,16 @@ class CandidatesTest {
         assertEquals(
                 "a granted, a leads, job starts, a ends, job ends, a revoked, b granted, b leads",
                 String.join(", ", EVENTS));
-        assertTrue(runs(b));
+        assertTrue(waiting.get());
+    }
+
+    @Test
+    void a_call_can_close_its_own_context() {
+        var context = applications.start("spring.lifecycle.timeout-per-shutdown-phase=1h", Billing.class);
+
+        context.getBean(Billing.class).run(context::close);
+
+        assertTrue(EVENTS.contains("local revoked"));
     }
 
     @Test
@@ -209,11 +223,34 @@ class CandidatesTest {
     @Test
     @ExtendWith(OutputCaptureExtension.class)
     void a_call_that_nobody_can_run_gives_up_with_a_warning(CapturedOutput output) {
-        String alone = "consort.node.name=n consort.transports.tcp.port=0 consort.group.seeds=127.0.0.1:1";
-        var context = applications.start(alone + " consort.leader.timeout=10ms", Billing.class);
+        var context = applications.start(ALONE + " consort.leader.timeout=10ms", Billing.class);
 
         assertFalse(runs(context.getBean(Billing.class)));
         assertTrue(output.getAll().matches("(?s).*CONSORT-B102 .*Billing.run .*'billing'.*JOINING.*"), output::getAll);
+    }
+
+    @EnableScheduling
+    static class TwoJobs {
+        @Scheduled(fixedDelay = 1)
+        @IfLeader("billing")
+        void one() {}
+
+        @Scheduled(fixedDelay = 1)
+        @IfLeader("billing")
+        void two() {}
+
+        @Scheduled(fixedDelay = 5)
+        void unrelated() {
+            EVENTS.add("unrelated");
+        }
+    }
+
+    @Test
+    void jobs_without_a_leader_hold_up_others_only_once() throws Exception {
+        applications.start(ALONE + " consort.leader.timeout=500ms", TwoJobs.class);
+
+        // If each round waited, this would take 200 s.
+        Await.until("200 runs", () -> EVENTS.size() >= 200);
     }
 
     @EnableAsync

@@ -2,6 +2,7 @@ package org.consort.spring.boot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -92,15 +93,28 @@ class ConsortAutoConfigurationTest {
     @Test
     void the_group_is_named_after_the_application() {
         assertEquals(
-                "my-shop",
+                "shop",
                 applications
-                        .start("spring.application.name=my/shop")
+                        .start("spring.application.name=shop")
                         .getBean(Group.class)
                         .name());
         assertEquals(
                 "own",
                 applications
                         .start(MEMBER + "spring.application.name=shop consort.group.name=own")
+                        .getBean(Group.class)
+                        .name());
+    }
+
+    @Test
+    void names_that_a_group_can_not_have_stay_apart() {
+        assertNotEquals(
+                applications
+                        .start("spring.application.name=a/b")
+                        .getBean(Group.class)
+                        .name(),
+                applications
+                        .start("spring.application.name=a+b")
                         .getBean(Group.class)
                         .name());
     }

@@ -123,6 +123,48 @@ class JsonEncodingTest {
                 () -> DistributedMap.of(group, "c", String.class, ByClass.class).put("k", new ByClass()));
     }
 
+    static class Counted {
+        public static class Stock {
+            public int level = 2;
+        }
+    }
+
+    static class Named {
+        public static class Stock {
+            public Thread.State level;
+        }
+    }
+
+    public static class ReadOnly {
+        private int count;
+
+        public int getTwice() {
+            return 2 * count;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Jackson2.class, Jackson3.class})
+    void a_value_is_never_converted_or_stored_in_part(Class<?> mapper) {
+        Group group = applications.start("", mapper).getBean(Group.class);
+        DistributedMap.of(group, "s", String.class, Counted.Stock.class).put("k", new Counted.Stock());
+        ReadOnly partly = new ReadOnly();
+        partly.count = 1;
+
+        assertRefused(
+                "$.level",
+                () -> DistributedMap.of(group, "s", String.class, Named.Stock.class)
+                        .get("k"));
+        assertRefused(
+                "$.twice",
+                () -> DistributedMap.of(group, "r", String.class, ReadOnly.class)
+                        .put("k", partly));
+        assertRefused(
+                "Basket",
+                () -> DistributedMap.of(group, "c", String.class, Old.Cart.class)
+                        .put("k", new Basket()));
+    }
+
     @Test
     void without_a_mapper_a_bean_is_refused_with_the_remedy() {
         Group group = applications.start("").getBean(Group.class);
