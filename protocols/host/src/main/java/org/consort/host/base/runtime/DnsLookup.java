@@ -85,7 +85,11 @@ record DnsLookup(String servers, List<String> configuration) {
         return names;
     }
 
+    @SuppressWarnings("BanJNDI") // The name is no URL, so only the DNS provider sees it, and that returns only text.
     private static List<String> query(DirContext dns, String name) throws NamingException {
+        if (!name.matches("[\\w.-]+")) {
+            return List.of();
+        }
         try {
             for (String type : List.of("A", "AAAA")) {
                 Attribute records = dns.getAttributes(name, new String[] {type}).get(type);

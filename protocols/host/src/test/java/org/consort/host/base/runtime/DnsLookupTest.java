@@ -30,6 +30,7 @@ class DnsLookupTest {
             lastByte = 2;
             assertEquals(List.of("10.0.0.2"), lookup.addressesOf("shop"));
             assertThrows(UnknownHostException.class, () -> lookup.addressesOf("mail"));
+            assertThrows(UnknownHostException.class, () -> lookup.addressesOf("ldap://127.0.0.1:1/shop"));
         }
     }
 
