@@ -236,7 +236,7 @@ class DistributedMapTest {
         DistributedMap.of(consort.group("a"), "s", String.class, V1.Line.class).put("k", new V1.Line("tea"));
         var map = DistributedMap.of(consort.group("a"), "s", String.class, Stamped.class);
 
-        assertThrows(IllegalArgumentException.class, () -> map.remove("k", map.get("k")));
+        assertThrows(IllegalArgumentException.class, () -> map.replace("k", map.get("k"), new Stamped("tea", null)));
     }
 
     @Test
