@@ -1,9 +1,8 @@
 package org.consort.http;
 
-import org.eclipse.jetty.server.ServerConnector;
-import java.net.InetAddress;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.Hashtable;
@@ -18,6 +17,7 @@ import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.ServerConnector;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.InvalidSyntaxException;
@@ -58,7 +58,8 @@ final class HttpListener implements HttpConfiguration.Customizer {
     private volatile boolean closing;
 
     /** @param server the service through which Felix HTTP gets its configuration */
-    HttpListener(BundleContext bundles, ConfigurationAdmin configurations, ManagedService server, HttpSettings settings) {
+    HttpListener(
+            BundleContext bundles, ConfigurationAdmin configurations, ManagedService server, HttpSettings settings) {
         this.settings = settings;
         this.server = server;
         this.bundles = bundles;
