@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Every warning of the host, the transports and the objects has a documented code. */
+/** Every warning of the host, the transports, the objects and the starter has a documented code. */
 class LogCodesTest {
 
     private static final Pattern SAID = Pattern.compile("\\b(?:LOG|log)\\.(?:warn|error)\\(\\s*(.{0,40})");
@@ -28,6 +28,7 @@ class LogCodesTest {
                 || module.path().equals(Module.NODE)
                 || module.path().equals(Module.OBJECTS)
                 || module.path().equals("abstractions/services")
+                || module.path().equals("distribution/integrations/spring-boot")
                 || module.path().startsWith("transports/"))) {
             for (Path file : module.mainSources()) {
                 Matcher line = SAID.matcher(Repository.text(file));

@@ -147,7 +147,7 @@ final class ConsortProperties {
                 GroupSettings.named(group.containsKey("name") ? group.get("name") : defaultGroupName());
         if (isLocal) {
             LOG.warn(
-                    "Consort runs one local member, which shares no locks, leaders or data with other instances. To form a group, {}",
+                    "CONSORT-B103 Consort runs one local member, which shares no locks, leaders or data with other instances. To form a group, {}",
                     values.local() == null ? "set consort.group.seeds" : "remove consort.local");
             return defaults.with("found.delay.ms", "0");
         }

@@ -1,7 +1,5 @@
 package org.consort.host.admission.policy;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -211,17 +209,7 @@ public final class Listing {
         return addresses.stream().map(Listing::key).collect(Collectors.toSet());
     }
 
-    /** An IPv6 address can be written in several ways. Parsing one in brackets needs no lookup. */
     private static String key(String written) {
-        String address = TransportAddress.parse(written, "").address();
-        int end = address.indexOf(']');
-        try {
-            return address.startsWith("[") && end > 0
-                    ? "[" + InetAddress.getByName(address.substring(0, end + 1)).getHostAddress()
-                            + address.substring(end)
-                    : address;
-        } catch (UnknownHostException invalid) {
-            return address;
-        }
+        return TransportAddress.parse(written, "").canonicalAddress();
     }
 }
