@@ -137,7 +137,7 @@ public final class LeaderElection {
     private final class Candidate implements Registration {
 
         private final Task task;
-        private final Thread thread = Threads.daemon("consort-leader-" + key, this::campaign);
+        private final Thread thread = Threads.daemon("consort-leader-" + key, Threads.despiteFullHeap(this::campaign));
         private final CompletableFuture<Void> withdrawn = new CompletableFuture<>();
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
 

@@ -333,7 +333,7 @@ final class Session {
     }
 
     private void scheduleTick(Registration stateListener) {
-        Threads.schedule(leaseNanos / TICKS_PER_LEASE, () -> tick(stateListener));
+        Threads.schedule(leaseNanos / TICKS_PER_LEASE, Threads.despiteFullHeap(() -> tick(stateListener)));
     }
 
     private void tick(Registration stateListener) {
@@ -345,9 +345,14 @@ final class Session {
             }
             return;
         }
+        try {
+            var unused = askForConfirmation();
+            holds.forEach(Hold::check);
+        } catch (RuntimeException e) {
+            LOG.debug("group={} a lease could not be checked, and the next tick tries again", group.name(), e);
+        }
+        // Last, so that a tick that starts again schedules only one more.
         scheduleTick(stateListener);
-        var unused = askForConfirmation();
-        holds.forEach(Hold::check);
     }
 
     private CompletableFuture<Void> askForConfirmation() {

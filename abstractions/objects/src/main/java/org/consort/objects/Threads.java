@@ -2,6 +2,7 @@ package org.consort.objects;
 
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.consort.internal.Daemons;
 import org.consort.spi.ThreadRole;
 
@@ -25,6 +26,20 @@ final class Threads {
 
     static void schedule(long delayNanos, Runnable task) {
         var unused = TIMER.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** Returns a task that starts again after an {@link OutOfMemoryError}, which another thread may have caused. For tasks that nobody else would restart. */
+    static Runnable despiteFullHeap(Runnable task) {
+        return () -> {
+            while (true) {
+                try {
+                    task.run();
+                    return;
+                } catch (OutOfMemoryError e) {
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+                }
+            }
+        };
     }
 
     /** False on the threads that complete a group's futures. */

@@ -75,7 +75,20 @@ enum IoBackend {
     private static final class Netty42 {
         static EventLoop newLoop(IoBackend io, ThreadFactory threads) {
             return new SingleThreadIoEventLoop(
-                    null, threads, io == EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+                    null, threads, io == EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory()) {
+                /** Netty ends a loop for good if it has no memory to log an exception, as while another thread fills the heap. */
+                @Override
+                protected void run() {
+                    while (true) {
+                        try {
+                            super.run();
+                            return;
+                        } catch (OutOfMemoryError e) {
+                            // The loop's channels and tasks are intact.
+                        }
+                    }
+                }
+            };
         }
     }
 

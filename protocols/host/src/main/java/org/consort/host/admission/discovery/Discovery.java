@@ -76,10 +76,11 @@ public final class Discovery {
         return found.map(Found::missing).orElse(Map.of());
     }
 
-    /** Does nothing while a lookup runs, or if the listing has had one a moment ago. */
+    /** Does nothing while a lookup runs, or if the listing has had one a moment ago. The listing gives a lookup up, because a full heap may have lost its result. */
     void startLookup() {
         long beganNanos = context.now();
-        if (looking || beganNanos < nextLookupNanos) {
+        boolean isLost = listing.isEnabled() && beganNanos > nextLookupNanos + listing.leaseNanos();
+        if (looking && !isLost || beganNanos < nextLookupNanos) {
             return;
         }
         nextLookupNanos = beganNanos + listing.intervalNanos();

@@ -75,6 +75,9 @@ public final class Listing {
 
     /** A lookup that began at this time has succeeded. */
     public void found(Collection<String> addresses, long beganNanos, long nowNanos) {
+        if (beganNanos < latestNanos) {
+            return;
+        }
         latest = keys(addresses);
         latestNanos = beganNanos;
         failure = "";

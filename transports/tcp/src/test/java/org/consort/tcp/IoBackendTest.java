@@ -1,0 +1,36 @@
+package org.consort.tcp;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.netty.channel.EventLoop;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class IoBackendTest {
+
+    /** There is no memory to log it either. */
+    private static final class HeapFull extends OutOfMemoryError {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public String getMessage() {
+            throw new OutOfMemoryError();
+        }
+    }
+
+    @Test
+    void an_event_loop_survives_a_full_heap() throws Exception {
+        EventLoop loop = IoBackend.NIO.newLoop(Thread::new);
+        try {
+            loop.execute(() -> {
+                throw new HeapFull();
+            });
+
+            assertFalse(loop.submit(loop::isShuttingDown).get());
+            assertEquals(1, loop.submit(() -> 1).get());
+        } finally {
+            loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
+        }
+    }
+}
