@@ -11,12 +11,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class SerialExecutor implements Environment.TaskExecutor {
 
+    /** A thread that has not begun by then may have been lost to a full heap, so the next task asks for another one. */
+    private static final long START_NANOS = 1_000_000_000L;
+
     private final String name;
     private final Executor threads;
     private final @Nullable ClassLoader classes = Thread.currentThread().getContextClassLoader();
     private final Runnable drain = this::drain;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private boolean isDraining;
+    private boolean isStarting;
+    private long startingNanos;
     private boolean isClosed;
 
     /** @param threads must accept every task, and never make one wait for another, because tasks may block */
@@ -32,10 +37,11 @@ final class SerialExecutor implements Environment.TaskExecutor {
                 return false;
             }
             tasks.add(task);
-            if (isDraining) {
+            if (isDraining || isStarting && System.nanoTime() - startingNanos < START_NANOS) {
                 return true;
             }
-            isDraining = true;
+            isStarting = true;
+            startingNanos = System.nanoTime();
         }
         threads.execute(drain);
         return true;
@@ -45,6 +51,9 @@ final class SerialExecutor implements Environment.TaskExecutor {
         Thread thread = Thread.currentThread();
         if (!thread.getName().equals(name)) {
             thread.setName(name);
+        }
+        if (!beginDraining()) {
+            return;
         }
         thread.setContextClassLoader(classes);
         for (Runnable task = next(); task != null; task = next()) {
@@ -65,6 +74,14 @@ final class SerialExecutor implements Environment.TaskExecutor {
         } catch (Throwable e) {
             // The JVM ignores this too. The remaining tasks must still run.
         }
+    }
+
+    /** Returns false if another thread is at it. */
+    private synchronized boolean beginDraining() {
+        boolean isFirst = !isDraining;
+        isDraining = true;
+        isStarting = false;
+        return isFirst;
     }
 
     private synchronized @Nullable Runnable next() {
