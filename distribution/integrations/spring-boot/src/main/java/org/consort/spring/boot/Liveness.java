@@ -5,9 +5,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.consort.Group;
 import org.consort.NotExecutedException;
 import org.consort.Registration;
@@ -18,7 +15,6 @@ import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.context.ApplicationEventPublisher;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Fails the application's liveness while only a restart can help: a member has ended unasked, or its thread is stuck. It polls, because after an
@@ -36,7 +32,7 @@ final class Liveness implements AutoCloseable {
     private final ApplicationEventPublisher events;
     private final ObjectProvider<ApplicationAvailability> availability;
     private final Set<Group> askedToLeave = ConcurrentHashMap.newKeySet();
-    private final ScheduledExecutorService checks;
+    private final Thread checks;
     private int silentChecks;
     private boolean hasFailedLiveness;
 
@@ -48,11 +44,21 @@ final class Liveness implements AutoCloseable {
         this.events = events;
         this.availability = availability;
         groups.forEach(this::watchLeave);
-        CustomizableThreadFactory threads = new CustomizableThreadFactory("consort-liveness-");
-        threads.setDaemon(true);
-        checks = Executors.newSingleThreadScheduledExecutor(threads);
-        var unused =
-                checks.scheduleWithFixedDelay(this::check, PERIOD.toMillis(), PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        checks = new Thread(this::watch, "consort-liveness");
+        checks.setDaemon(true);
+        checks.start();
+    }
+
+    /** An executor needs memory to wait for its next task, and may lose its thread without that. */
+    private void watch() {
+        try {
+            while (true) {
+                Thread.sleep(PERIOD.toMillis());
+                check();
+            }
+        } catch (InterruptedException closed) {
+            // The context is closing.
+        }
     }
 
     private void watchLeave(Group group) {
@@ -80,7 +86,7 @@ final class Liveness implements AutoCloseable {
                 AvailabilityChangeEvent.publish(events, this, LivenessState.CORRECT);
             }
         } catch (RuntimeException | OutOfMemoryError e) {
-            // An exception would cancel all later checks.
+            // The next check tries again.
         }
     }
 
@@ -105,6 +111,6 @@ final class Liveness implements AutoCloseable {
 
     @Override
     public void close() {
-        checks.shutdownNow();
+        checks.interrupt();
     }
 }
