@@ -175,7 +175,8 @@ public final class Listing {
      */
     public String doubtOfFounder(int quorum, long nowNanos) {
         Set<String> silent = silent();
-        boolean areReplaced = !silent.isEmpty() && answers.size() >= 2 * quorum - 1 && silent.size() < quorum;
+        int nodes = Set.copyOf(answers.values()).size();
+        boolean areReplaced = !silent.isEmpty() && nodes >= 2 * quorum - 1 && silent.size() < quorum;
         return areReplaced ? doubt(Set.of(), timeoutNanos, nowNanos) : doubt(nowNanos);
     }
 
