@@ -265,7 +265,7 @@ public final class LeaderElection {
             withdraw();
             Deadline never = new Deadline(System.nanoTime(), Long.MAX_VALUE, true);
             while (!isOwnThread && Threads.mayWait() && !never.await(ended, REPORT_NANOS) && !never.isOver()) {
-                LOG.warn("CONSORT-O106 election={} the leader's task ignores its interrupt; waiting for it", key);
+                LOG.warn("CONSORT-O106 election={} the leader's task has not ended yet; waiting for it", key);
             }
         }
     }

@@ -1,13 +1,16 @@
 package org.consort.spring.boot;
 
-import java.time.Duration;
+import java.lang.ref.SoftReference;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consort.Group;
 import org.consort.NotExecutedException;
 import org.consort.Registration;
+import org.consort.internal.Daemons;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -17,13 +20,16 @@ import org.springframework.boot.availability.LivenessState;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * Fails the application's liveness while only a restart can help: a member has ended unasked, or its thread is stuck. It polls, because after an
+ * Fails the application's liveness while only a restart can help: a member has ended unasked, or is stuck. It polls, because after an
  * {@code OutOfMemoryError} an event may never arrive.
+ *
+ * <p>That error can break any thread or library without a trace. So once the heap has been full, each member has to show that it still works, by
+ * completing reads. A blocked member is exempt, because it may have the only copy of the state; so is one that still waits for its group.
  */
 final class Liveness implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Liveness.class);
-    private static final Duration PERIOD = Duration.ofMillis(500);
+    private static final long PERIOD_MILLIS = 500;
 
     /** Counted in checks, so that a pause of the whole process counts once. */
     private static final int STUCK_CHECKS = 30;
@@ -33,7 +39,13 @@ final class Liveness implements AutoCloseable {
     private final ObjectProvider<ApplicationAvailability> availability;
     private final Set<Group> askedToLeave = ConcurrentHashMap.newKeySet();
     private final Thread checks;
+    private final Map<Group, CompletableFuture<?>> reads = new HashMap<>();
+
+    /** The JVM clears soft references before it throws an {@code OutOfMemoryError}. Until then, each check keeps this one in use. */
+    private final SoftReference<Object> heapHasRoom = new SoftReference<>(new Object());
+
     private int silentChecks;
+    private int checksWithoutRead;
     private boolean hasFailedLiveness;
 
     Liveness(
@@ -44,16 +56,14 @@ final class Liveness implements AutoCloseable {
         this.events = events;
         this.availability = availability;
         groups.forEach(this::watchLeave);
-        checks = new Thread(this::watch, "consort-liveness");
-        checks.setDaemon(true);
-        checks.start();
+        checks = Daemons.start(this::watch, "consort-liveness");
     }
 
     /** An executor needs memory to wait for its next task, and may lose its thread without that. */
     private void watch() {
         try {
             while (true) {
-                Thread.sleep(PERIOD.toMillis());
+                Thread.sleep(PERIOD_MILLIS);
                 check();
             }
         } catch (InterruptedException closed) {
@@ -98,15 +108,35 @@ final class Liveness implements AutoCloseable {
 
     private String fault() {
         boolean isSilent = false;
+        boolean isUnproven = false;
         for (Group group : groups) {
             Group.Status status = group.status();
             if (status.state() == Group.State.LEFT && !askedToLeave.contains(group)) {
                 return "it is out of group '" + group.name() + "': " + group.stateDetail();
             }
             isSilent |= status.threadSilence().compareTo(status.suspicionTimeout()) > 0;
+            isUnproven |= heapHasRoom.get() == null
+                    && group.joined().isDone()
+                    && status.state() != Group.State.BLOCKED
+                    && !askedToLeave.contains(group)
+                    && !hasRead(group);
         }
         silentChecks = isSilent ? silentChecks + 1 : 0;
-        return silentChecks >= STUCK_CHECKS ? "the thread of a group is stuck" : "";
+        checksWithoutRead = isUnproven ? checksWithoutRead + 1 : 0;
+        if (silentChecks >= STUCK_CHECKS) {
+            return "the thread of a group is stuck";
+        }
+        return checksWithoutRead >= STUCK_CHECKS ? "its heap was full, and its member has stopped working" : "";
+    }
+
+    /** Returns whether the last read has succeeded. Starts the next one, unless it is still pending. */
+    private boolean hasRead(Group group) {
+        CompletableFuture<?> last = reads.get(group);
+        if (last != null && !last.isDone()) {
+            return false;
+        }
+        reads.put(group, group.readPoint());
+        return last != null && !last.isCompletedExceptionally();
     }
 
     @Override

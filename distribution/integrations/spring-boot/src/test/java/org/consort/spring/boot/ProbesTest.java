@@ -1,16 +1,22 @@
 package org.consort.spring.boot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
 import org.consort.Node;
 import org.consort.host.ConsortNode;
 import org.consort.junit.ConsortExtension;
 import org.consort.processes.Await;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
@@ -49,6 +55,27 @@ class ProbesTest {
                 Map.of("missing", List.of("b", "c")),
                 endpoint.force(group, true).getBody());
         consort.group("a").submit(ByteBuffer.allocate(1)).join();
+    }
+
+    @Test
+    @Tag("full")
+    void after_a_full_heap_a_member_that_completes_no_read_fails_liveness() throws Exception {
+        var working = applications.start(consort.group("a"), AVAILABILITY);
+        var blocked = applications.start(consort.group("c"), AVAILABILITY);
+        consort.cut("c");
+        consort.awaitState("c", Group.State.BLOCKED);
+        Group b = consort.group("b");
+        InvocationHandler losesReads = (proxy, method, arguments) ->
+                method.getName().equals("readPoint") ? new CompletableFuture<>() : method.invoke(b, arguments);
+        var stuck = applications.start(
+                (Group) Proxy.newProxyInstance(Group.class.getClassLoader(), new Class<?>[] {Group.class}, losesReads),
+                AVAILABILITY);
+
+        assertThrows(OutOfMemoryError.class, () -> Arrays.fill(new long[64][Integer.MAX_VALUE - 8], null));
+
+        Await.until("it is broken", () -> liveness(stuck) == LivenessState.BROKEN);
+        assertEquals(LivenessState.CORRECT, liveness(working));
+        assertEquals(LivenessState.CORRECT, liveness(blocked));
     }
 
     @Test
