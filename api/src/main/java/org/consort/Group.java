@@ -340,6 +340,14 @@ public interface Group extends Messenger {
     /** The group's counters, gauges and settings, sorted by name. */
     Map<String, String> statistics();
 
+    /**
+     * Whether this node had evidence that a recent member of this name had crashed, when the member left the view. False if it was only silent, and so
+     * may still be running; also if it has left gracefully, or if this node has not seen it go.
+     */
+    default boolean hasCrashed(String formerMember) {
+        return "died".equals(statistics().get("member." + formerMember + ".left"));
+    }
+
     /** Whether this node's setting {@code security.operators} allows the member of this name to change the stack, and to have code run here. */
     boolean isOperator(String member);
 

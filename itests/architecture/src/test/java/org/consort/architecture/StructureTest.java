@@ -108,6 +108,8 @@ class StructureTest {
         for (JavaClass type :
                 Repository.modules(module -> module.path().matches("distribution/management/(commands|http)")).stream()
                         .flatMap(module -> all.get(module).stream())
+                        // It has no route, and no client.
+                        .filter(type -> !type.getName().startsWith("org.consort.commands.StandbyHandOver"))
                         .toList()) {
             type.getAccessesFromSelf()
                     .forEach(access -> guards.forEach((resource, guard) -> {
@@ -121,7 +123,7 @@ class StructureTest {
         assertEquals(Set.copyOf(guards.values()), users);
     }
 
-    /** Decisions use {@code Group.status()}. */
+    /** Decisions use {@code Group.status()}, or another typed method of {@code Group}. */
     @Test
     void only_code_that_displays_the_statistics_of_a_group_reads_them() {
         Set<String> readers = new TreeSet<>();
@@ -131,7 +133,9 @@ class StructureTest {
                         .anyMatch(access -> access.getTarget().getFullName().equals("org.consort.Group.statistics()")))
                 .forEach(type -> readers.add(type.getSimpleName())));
 
-        assertEquals(Set.of("DemoMember", "EventHistory", "GroupPulse", "GroupHandlers", "StatisticsSample"), readers);
+        assertEquals(
+                Set.of("DemoMember", "EventHistory", "Group", "GroupPulse", "GroupHandlers", "StatisticsSample"),
+                readers);
     }
 
     @Test

@@ -184,8 +184,8 @@ final class MemberStatistics implements MembershipListener {
         heard.keySet().removeIf(id -> !state.view().contains(id));
         for (Peer peer : peers.all()) {
             if (peer.wasMember() && !peer.isMember()) {
-                gone.remove(peer.id);
-                gone.put(peer.id, departureReason(peer));
+                // A silent member that rejoins looks dead too, since a later incarnation answers.
+                gone.merge(peer.id, departureReason(peer), (first, now) -> now.equals("died") ? first : now);
             }
         }
         while (gone.size() > REMEMBERED) {
