@@ -12,6 +12,7 @@ import java.util.Hashtable;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.stream.Stream;
+import org.consort.launcher.client.HandOver;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -61,12 +62,13 @@ public final class Container {
                 .orElseThrow(() -> new IllegalStateException("no OSGi framework in " + home.base() + "/lib"))
                 .newFramework(settings);
         init(framework);
+        HandOverPhase handOver = new HandOverPhase(framework.getBundleContext(), home.folder());
         ConfigurationCache.dropDerived(Path.of(framework.getBundleContext().getProperty(Constants.FRAMEWORK_STORAGE)));
         uninstallFeatures(framework.getBundleContext());
         writePid();
         answerProbes(framework.getBundleContext());
         new LogBridge(framework.getBundleContext()).open();
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(framework), "consort-stop"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(framework, handOver), "consort-stop"));
         framework.getBundleContext().addFrameworkListener(Container::report);
         DeferredBundles late = new DeferredBundles(framework, this::installBundles);
         installBundles(framework, late.levelBefore());
@@ -149,8 +151,11 @@ public final class Container {
         Files.writeString(home.pidFile(), ProcessHandle.current().pid() + System.lineSeparator());
     }
 
-    private void stop(Framework framework) {
+    private void stop(Framework framework, HandOverPhase handOver) {
         try {
+            if (framework.getState() == Bundle.ACTIVE) {
+                handOver.run();
+            }
             framework.stop();
             framework.waitForStop(STOP_MILLIS);
         } catch (BundleException | InterruptedException e) {
@@ -158,6 +163,7 @@ public final class Container {
         } finally {
             delete(home.pidFile());
             delete(home.socket());
+            delete(home.folder().resolve(HandOver.PROGRESS_FILE));
         }
     }
 

@@ -4,8 +4,11 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.consort.commands.CommandLine;
@@ -19,6 +22,10 @@ public final class Candidate {
     private static final long HANDOVER_PERIOD_MILLIS = 50;
     private static final long MIN_BACKOFF_MILLIS = 2000;
     private static final long MAX_BACKOFF_MILLIS = 60_000;
+
+    /** Time to kill the daemon and release the lease, before a node that hands over gives up. */
+    private static final long RELEASE_MILLIS = 3000;
+
     private static final String LOST = "the lease could not be renewed";
 
     private final StandbySettings settings;
@@ -26,6 +33,7 @@ public final class Candidate {
     private final ServiceLease lease;
     private final String name;
     private final Semaphore wakeUp = new Semaphore(0);
+    private final Set<String> signals = ConcurrentHashMap.newKeySet();
     private volatile boolean isLeaving;
 
     private String failure = "";
@@ -56,6 +64,9 @@ public final class Candidate {
      */
     public static void run(Endpoint node, CommandLine line) throws IOException, InterruptedException {
         Candidate candidate = new Candidate(node, line);
+        for (String signal : List.of("HUP", "USR1")) {
+            Signals.handle(signal, () -> candidate.forward(signal));
+        }
         Semaphore done = new Semaphore(0);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             candidate.leave();
@@ -74,6 +85,12 @@ public final class Candidate {
         wakeUp.release();
     }
 
+    /** Passes a signal to the daemon, if it runs here, as soon as it has started. Any thread. */
+    void forward(String signal) {
+        signals.add(signal);
+        wakeUp.release();
+    }
+
     void compete() throws IOException, InterruptedException {
         while (!isLeaving) {
             if (tryAcquire()) {
@@ -87,9 +104,12 @@ public final class Candidate {
 
     private boolean tryAcquire() {
         boolean isReady = Uptime.millis() >= retryAtMillis;
-        lease.report(isReady ? State.READY : State.FAILED, failure);
+        boolean isDrained = lease.nodeStopsAtMillis().isPresent();
+        lease.report(isDrained ? State.DRAINED : isReady ? State.READY : State.FAILED, failure);
+        // The next daemon reads its configuration anyway.
+        signals.clear();
         try {
-            if (!isReady) {
+            if (!isReady || isDrained) {
                 lease.observe();
             } else if (lease.tryAcquire()) {
                 return true;
@@ -155,7 +175,7 @@ public final class Candidate {
             }
         }
         lease.activate();
-        return lease.isHeld();
+        return lease.isHeld() && !isAskedToStop();
     }
 
     private boolean fence(String command, Map<String, String> environment) throws IOException, InterruptedException {
@@ -179,15 +199,15 @@ public final class Candidate {
         try (HealthCheck check = new HealthCheck(settings, environment())) {
             do {
                 Optional<String> problem = guard.extend(lease.deadlineMillis());
-                if (problem.isPresent()) {
-                    return problem;
+                if (problem.isEmpty()) {
+                    problem = poll(check, guard);
                 }
-                problem = check.poll();
                 if (problem.isPresent() || isAskedToStop()) {
                     stop(guard);
                     return problem;
                 } else if (check.hasPassed()) {
                     lease.report(State.ACTIVE, "");
+                    forwardSignals(guard);
                     if (Uptime.millis() - startedMillis > MAX_BACKOFF_MILLIS) {
                         backoffMillis = 0;
                     }
@@ -197,16 +217,44 @@ public final class Candidate {
         return Optional.empty();
     }
 
+    /** A check that can't even be started is no reason to kill the daemon without warning. */
+    private static Optional<String> poll(HealthCheck check, Guard guard) {
+        try {
+            return check.poll(guard.hasCarrier());
+        } catch (IOException e) {
+            return Optional.of("the check can't run: " + e.getMessage());
+        }
+    }
+
+    private void forwardSignals(Guard guard) throws IOException {
+        for (String signal : signals) {
+            signals.remove(signal);
+            log("passing SIG" + signal + " to the daemon");
+            guard.signal(signal);
+            lastMessage = "";
+        }
+    }
+
     /** Gives the daemon time to exit, and keeps the lease meanwhile. */
     private void stop(Guard guard) throws IOException, InterruptedException {
-        log("stopping" + lease.moveTarget().map(to -> ", to move to " + to).orElse(""));
+        if (guard.hasStopped()) {
+            return;
+        }
+        String cause = lease.nodeStopsAtMillis().isPresent() ? ", because the node is stopping" : "";
+        log("stopping" + lease.moveTarget().map(to -> ", to move to " + to).orElse(cause));
         lease.report(State.STOPPING, "");
         guard.terminate();
         long killAtMillis = Uptime.millis() + settings.stopTimeoutMillis();
-        while (renewAfter(HANDOVER_PERIOD_MILLIS)
-                && guard.extend(lease.deadlineMillis()).isEmpty()) {
-            if (Uptime.millis() >= killAtMillis) {
+        while (renewAfter(HANDOVER_PERIOD_MILLIS)) {
+            // Trouble with the address is no reason to kill the daemon.
+            var unused = guard.extend(lease.deadlineMillis());
+            if (guard.hasStopped()) {
+                return;
+            } else if (Uptime.millis() >= killAtMillis) {
                 log("killing the daemon, because it has not exited within --stop-timeout");
+                return;
+            } else if (Uptime.millis() >= lease.nodeStopsAtMillis().orElse(Long.MAX_VALUE) - RELEASE_MILLIS) {
+                log("killing the daemon, because the node waits no longer: raise its consort.handover.timeout.ms");
                 return;
             }
         }
@@ -225,7 +273,9 @@ public final class Candidate {
     }
 
     private boolean isAskedToStop() {
-        return isLeaving || lease.moveTarget().isPresent();
+        return isLeaving
+                || lease.moveTarget().isPresent()
+                || lease.nodeStopsAtMillis().isPresent();
     }
 
     private void pause(long millis) throws InterruptedException {

@@ -21,8 +21,12 @@ final class Guard {
     private static final long GRACE_MILLIS = 500;
     private static final String ENDED = "the guard has ended";
 
+    private static final String NO_CARRIER = "no carrier";
+
     private final Process process;
     private volatile long deadlineMillis;
+    private boolean hasCarrier = true;
+    private boolean hasStopped;
 
     /** How to start guards on this machine. Without privileges, their PID namespace needs a user namespace. */
     record Launcher(StandbySettings settings, boolean hasUserNamespace) {
@@ -94,13 +98,34 @@ final class Guard {
                         ShellCommand.killTree(process);
                     }
                 });
+        String reply = ask(Long.toString(newDeadlineMillis));
+        hasCarrier = !reply.equals(NO_CARRIER);
+        hasStopped |= reply.equals("stopped") || reply.equals(ENDED);
+        return reply.equals("ok") || !hasCarrier ? Optional.empty() : Optional.of(reply);
+    }
+
+    private String ask(String line) {
         try {
-            send(Long.toString(newDeadlineMillis));
-            return Optional.of(Objects.requireNonNullElse(process.inputReader().readLine(), ENDED))
-                    .filter(reply -> !reply.equals("ok"));
+            send(line);
+            return Objects.requireNonNullElse(process.inputReader().readLine(), ENDED);
         } catch (IOException e) {
-            return Optional.of(ENDED);
+            return ENDED;
         }
+    }
+
+    /** Whether the address's device was connected at the last {@link #extend}. */
+    boolean hasCarrier() {
+        return hasCarrier;
+    }
+
+    /** Whether no process of the daemon was left at the last {@link #extend}. The guard reports that only after {@link #terminate}. */
+    boolean hasStopped() {
+        return hasStopped;
+    }
+
+    /** Sends {@code HUP} or {@code USR1} to the daemon's first process. */
+    void signal(String name) throws IOException {
+        send(name);
     }
 
     /** Sends SIGTERM to the daemon and its children. */

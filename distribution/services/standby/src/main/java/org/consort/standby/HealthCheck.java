@@ -5,13 +5,14 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Repeats {@code --check} for one run of the daemon. Without that option, the daemon is always healthy. */
+/** Repeats {@code --check} for one run of the daemon. A missing carrier is tolerated for as long as a failing check. */
 final class HealthCheck implements AutoCloseable {
 
     private final StandbySettings settings;
     private final Map<String, String> environment;
     private @Nullable ShellCommand running;
     private long toleratedUntilMillis;
+    private long carrierSeenMillis = Uptime.millis();
     private boolean hasPassed;
 
     HealthCheck(StandbySettings settings, Map<String, String> environment) {
@@ -22,7 +23,12 @@ final class HealthCheck implements AutoCloseable {
     }
 
     /** Starts a check, or collects its result. Returns a reason if checks have failed for too long. */
-    Optional<String> poll() throws IOException {
+    Optional<String> poll(boolean hasCarrier) throws IOException {
+        if (hasCarrier) {
+            carrierSeenMillis = Uptime.millis();
+        } else if (Uptime.millis() - carrierSeenMillis > settings.checkTimeoutMillis()) {
+            return Optional.of("the device " + settings.device() + " is down");
+        }
         if (running == null && settings.check().isPresent()) {
             running = new ShellCommand(settings.check().get(), environment, settings.checkTimeoutMillis());
         } else if (running != null && !running.isPending()) {

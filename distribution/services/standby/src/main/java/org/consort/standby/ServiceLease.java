@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import org.consort.standby.StandbyTable.Row;
@@ -36,13 +37,15 @@ final class ServiceLease {
     /** The line in which the daemon was last allowed to start. In another line, the row may be out of date. */
     private static final String LINE = "line";
 
-    /** What {@code standby list} shows. No decision about the lease depends on it. */
+    /** What {@code standby list} shows. No decision about who may hold the lease depends on it. */
     enum State {
         READY,
         FAILED,
         STARTING,
         ACTIVE,
-        STOPPING
+        STOPPING,
+        /** Its node is stopping, so it takes nothing over. */
+        DRAINED
     }
 
     private final StandbyTable table;
@@ -51,12 +54,14 @@ final class ServiceLease {
     private final LongSupplier clockMillis;
     private final String holderKey;
     private final String candidateKey;
+    private final String node;
 
     private State state = State.READY;
     private String failure = "";
 
     private Row row = new Row(0, Map.of());
     private Row move = row;
+    private OptionalLong nodeStopsAtMillis = OptionalLong.empty();
     private long receivedMillis;
     private long unchangedSinceMillis;
 
@@ -67,7 +72,9 @@ final class ServiceLease {
     private long notBeforeMillis;
     private boolean mayRelease;
 
-    ServiceLease(StandbyTable table, StandbySettings settings, String name, LongSupplier clockMillis) {
+    ServiceLease(StandbyTable table, StandbySettings settings, String name, LongSupplier clockMillis)
+            throws IOException {
+        this.node = table.nodeName();
         this.table = table;
         this.settings = settings;
         this.name = name;
@@ -94,7 +101,8 @@ final class ServiceLease {
     boolean tryAcquire() throws IOException {
         observe();
         boolean isOffered = holder().isEmpty() && moveTarget().orElse(name).equals(name);
-        if (!isOffered && clockMillis.getAsLong() < unchangedSinceMillis + rowLeaseMillis()) {
+        if (nodeStopsAtMillis.isPresent()
+                || !isOffered && clockMillis.getAsLong() < unchangedSinceMillis + rowLeaseMillis()) {
             return false;
         }
         claim = UUID.randomUUID().toString();
@@ -182,6 +190,11 @@ final class ServiceLease {
                 .filter(to -> !to.isEmpty() && move.get(CLAIM).equals(row.get(CLAIM)));
     }
 
+    /** Present while this candidate's node hands over: when it will stop waiting for that, and leave. */
+    OptionalLong nodeStopsAtMillis() {
+        return nodeStopsAtMillis;
+    }
+
     private long holdMillis() {
         return settings.leaseMillis() * 99 / 100 - STOP_MARGIN_MILLIS;
     }
@@ -206,19 +219,24 @@ final class ServiceLease {
         String status = text(Map.of(
                 "state", state.name().toLowerCase(Locale.ROOT),
                 "failure", failure,
+                "node", node,
                 "token", Long.toString(token),
                 "address", settings.address()));
         List<Map<String, Object>> steps = new ArrayList<>(first);
         steps.add(step("put", candidateKey, Map.of("text", status, "timeToLiveMillis", settings.leaseMillis())));
         steps.add(step("get", holderKey, Map.of()));
         steps.add(step("get", "move/" + settings.service(), Map.of()));
+        steps.add(step("get", "stopping/" + node, Map.of()));
         Optional<List<Row>> rows = table.commit(steps);
-        rows.ifPresent(read -> received(read.get(0), read.get(1)));
+        rows.ifPresent(read -> received(read.get(0), read.get(1), read.get(2)));
         return rows.isPresent();
     }
 
-    private void received(Row newRow, Row newMove) {
+    private void received(Row newRow, Row newMove, Row stopping) {
         long nowMillis = clockMillis.getAsLong();
+        nodeStopsAtMillis = stopping.revision() == 0
+                ? OptionalLong.empty()
+                : OptionalLong.of(nodeStopsAtMillis.orElse(nowMillis + Long.parseLong(stopping.get("limitMillis"))));
         // After an outage of the whole group, the old holder gets time to release the lease, so that it is not fenced.
         if (newRow.revision() != row.revision() || nowMillis - receivedMillis > holdMillis()) {
             unchangedSinceMillis = nowMillis;

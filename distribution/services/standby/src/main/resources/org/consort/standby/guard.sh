@@ -3,11 +3,13 @@
 # kernel kills the daemon and all its children when this script ends.
 #
 #   arguments  probe|run ADDRESS DEVICE PROGRAM...; ADDRESS and DEVICE may be empty
-#   input      lines with a deadline, in milliseconds of /proc/uptime, or 'stop' to send SIGTERM. The end of the input kills the daemon
-#   output     'ok' for each deadline, or why the service can't continue
+#   input      lines with a deadline, in milliseconds of /proc/uptime; 'stop' to send SIGTERM to all processes; or 'HUP' or 'USR1' for the
+#              daemon's first process. The end of the input kills the daemon
+#   output     for each deadline 'ok', 'no carrier', or why the service can't continue; 'stopped' when no process is left after 'stop'
 #   exit code  0 only if the daemon and the address are gone; 3 if the probe finds a problem
 #
-# While the daemon runs, process 1 waits only for its input. Everything else that could block runs in the background.
+# While the daemon runs, process 1 waits only for its input. Everything else that could block runs in the background, and is disowned:
+# bash would otherwise remember every finished job, and get slower with each.
 unset CONSORT_GUARD
 mode=$1 address=$2 device=$3
 shift 3
@@ -37,12 +39,20 @@ probe() {
     type -P "${announce[0]}" >/dev/null || refuse "--address needs the program ${announce[0]}: install $package"
     ip link show dev "$device" &>/dev/null || refuse "there is no device '$device': 'ip link' lists the devices"
     ip address show to "$address" &>/dev/null || refuse "'$address' is not a valid address: use one like 10.0.0.50/24 or fd00::50/64"
-    [ -z "$(ip -o address show to "${address%/*}" permanent)" ] ||
+    # A guard's address expires, and is never preferred. One from DHCP expires too.
+    [ -z "$(ip -o address show to "${address%/*}" permanent; ip -o address show to "${address%/*}" -deprecated)" ] ||
         refuse "${address%/*} is a permanent address of this machine: remove it from the network configuration, or choose another one"
     local cap_net_raw=13
     [[ $(</proc/self/status) =~ CapEff:.([0-9a-f]+) ]]
     { ((16#${BASH_REMATCH[1]} >> cap_net_raw & 1)) && ip link set dev "$device" 2>/dev/null; } ||
         refuse "--address needs the capabilities CAP_NET_ADMIN and CAP_NET_RAW: run this command as root on the host, or grant them"
+    promote_secondaries 2>/dev/null || refuse "--address needs the setting net.ipv4.conf.$device.promote_secondaries=1: set it with sysctl"
+}
+
+# If the device is reconfigured, the service's address may become its primary one. By default, the others would then be removed with it.
+promote_secondaries() {
+    local setting=/proc/sys/net/ipv4/conf/$device/promote_secondaries
+    [[ $address == *:* || $(<"$setting") == 1 ]] || echo 1 >"$setting"
 }
 
 # Succeeds if more than $1 ms remain until the deadline, and sets left_ms.
@@ -51,10 +61,15 @@ remains() {
     read -r uptime _ </proc/uptime && (((left_ms = deadline_ms - 10#${uptime/./}0) > $1))
 }
 
-# The kernel removes the address when its lifetime ends. That counts from whenever 'ip' gets to run, so a slow call is repeated.
-refresh_address() {
-    [ "$address" ] || return 0
-    [[ $(ip -o link show dev "$device") == *LOWER_UP* ]] || refuse "the device $device is down"
+# Answers a deadline. The kernel removes the address when its lifetime ends. That counts from whenever 'ip' gets to run, so a slow call is repeated.
+renew() {
+    local reply=ok
+    [ "$address" ] || { echo $reply && return; }
+    if [[ $(ip -o link show dev "$device") != *LOWER_UP* ]]; then
+        ((renewals)) || refuse "the device $device is down"
+        reply='no carrier'
+    fi
+    promote_secondaries || refuse "cannot set promote_secondaries on the device $device"
     while :; do
         remains 1000 || refuse "the lease was renewed too late"
         ip address replace "$address" dev "$device" valid_lft $((left_ms / 1000)) preferred_lft 0 "${options[@]}" ||
@@ -62,9 +77,10 @@ refresh_address() {
         remains $((left_ms - 500)) && break
     done
     # Neighbours may miss an announcement, or be cut off at the time.
-    if ((!is_stopping && (renewals < 5 || renewals % 10 == 0))); then
+    if ((!is_stopping && (renewals < 5 || renewals % 10 == 0))) && [ "$reply" = ok ]; then
         "${announce[@]}" >&2 &
     fi
+    echo "$reply"
 }
 
 # Not 'kill -0 -1', which also finds the zombies that process 1 does not reap while it reads.
@@ -75,16 +91,19 @@ are_others_running() {
     done
 }
 
+# Only the child of run_daemon. Its workers may die of these signals.
+signal_daemon() {
+    local file stat parent
+    for file in /proc/[0-9]*/stat; do
+        read -r stat <"$file" && read -r _ parent _ <<<"${stat##*) }" && ((parent == runner)) && kill "-$1" "${stat%% *}"
+    done
+}
+
 run_daemon() {
-    trap is_stopping=1 TERM
+    trap : TERM
     # Background commands would inherit these signals as ignored.
     (trap - INT QUIT && remains 0 && exec -- "$@" >&3 2>&3 3>&-)
-    local code=$?
-    # A start script may exit before the daemon that it has started.
-    while ((is_stopping)) && are_others_running; do
-        sleep 0.01
-    done
-    local hint=
+    local code=$? hint=
     ((code)) || hint=", but it must stay in the foreground"
     echo "the daemon exited with code $code$hint"
 }
@@ -98,16 +117,24 @@ fi
 exec 3>&2 2>/dev/null
 renewals=0 is_stopping=0
 read -r deadline_ms || exit 0
-{ refresh_address 2>&3 && echo ok && run_daemon "$@"; } </dev/null &
+{ (renew 2>&3) && run_daemon "$@"; } </dev/null &
+runner=$!
 while remains 0 && printf -v timeout_s %d.%03d $((left_ms / 1000)) $((left_ms % 1000)) && read -r -t "$timeout_s" request; do
-    if [ "$request" = stop ]; then
-        is_stopping=1
-        kill -TERM -1
-        kill -CONT -1
-    else
-        deadline_ms=$request renewals=$((renewals + 1))
-        { refresh_address 2>&3 && echo ok; } &
-    fi
+    case $request in
+        stop)
+            is_stopping=1
+            kill -TERM -1
+            kill -CONT -1
+            # A start script may exit before the daemon that it has started.
+            { while are_others_running; do sleep 0.01; done && echo stopped; } &
+            ;;
+        HUP | USR1) signal_daemon "$request" & ;;
+        *)
+            deadline_ms=$request renewals=$((renewals + 1))
+            renew 2>&3 &
+            ;;
+    esac
+    disown
 done
 
 while kill -KILL -1; do

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import org.consort.commands.Endpoint;
+import org.consort.commands.StandbyHandOver;
 import org.consort.internal.Daemons;
 import org.consort.junit.ConsortExtension;
 import org.consort.processes.Await;
@@ -104,6 +106,97 @@ class CandidateTest {
         String token = Fixture.run(node, "standby move web").replaceFirst(".* active b - ", "");
 
         assertEquals(List.of("a", token), Files.readAllLines(folder.resolve("log")));
+    }
+
+    @Test
+    void a_node_that_stops_has_its_holder_stop_gently_and_nobody_is_fenced() throws Exception {
+        released("");
+        start(
+                "a",
+                "trap 'sleep 0.7; echo saved >>log; exit' TERM; touch a; sleep 600 & wait",
+                "--check",
+                inFolder("test -e a"));
+        awaitListed("active a");
+        Endpoint stopping = node;
+        node = Fixture.endpoint(consort.group("b"));
+        start(
+                "b",
+                "echo started >>log; touch b; sleep 600",
+                "--check",
+                inFolder("test -e b"),
+                "--fence",
+                inFolder("echo fenced >>log"));
+        awaitListed("active a - \\d+ b");
+        StandbyHandOver handOver = new StandbyHandOver();
+        handOver.addGroup(consort.group("a"));
+
+        assertEquals(Optional.of("standby services: web"), handOver.apply(Duration.ofMinutes(1)));
+        Await.until(
+                "it is handed over", () -> handOver.apply(Duration.ofMinutes(1)).isEmpty());
+
+        assertEquals("saved", Files.readAllLines(folder.resolve("log")).get(0));
+        awaitListed("active b - \\d+ -");
+        assertEquals(List.of("saved", "started"), Files.readAllLines(folder.resolve("log")));
+        node = stopping;
+        new StandbyHandOver().addGroup(consort.group("a"));
+        awaitListed("active b - \\d+ a");
+    }
+
+    @Test
+    void only_the_first_process_of_the_daemon_gets_a_reload() throws Exception {
+        released("");
+        start(
+                "a",
+                "trap 'kill -0 $! && touch reloaded' HUP; sleep 600 & touch a; while :; do wait; done",
+                "--check",
+                inFolder("test -e a"));
+        awaitListed("active a");
+
+        candidates.keySet().forEach(candidate -> candidate.forward("HUP"));
+
+        Await.until("it has reloaded", () -> Files.exists(folder.resolve("reloaded")));
+    }
+
+    @Test
+    void what_a_daemon_leaves_behind_is_stopped_gently() throws Exception {
+        released("");
+        start(
+                "a",
+                "(trap 'touch saved; exit' TERM; touch a; sleep 600 & wait) & until [ -e a ]; do sleep 0.1; done; exit 7");
+
+        awaitListed("down.* a=the daemon exited with code 7");
+
+        assertTrue(Files.exists(folder.resolve("saved")));
+    }
+
+    @Test
+    void a_missing_carrier_is_tolerated_like_a_failing_check() throws Exception {
+        HealthCheck patient =
+                new HealthCheck(StandbySettings.of(Fixture.line("web", "--check-timeout=1h", "true")), Map.of());
+        HealthCheck strict =
+                new HealthCheck(StandbySettings.of(Fixture.line("web", "--check-timeout=50ms", "true")), Map.of());
+
+        Await.until("one gives up", () -> strict.poll(false).isPresent());
+
+        assertEquals(Optional.empty(), patient.poll(false));
+    }
+
+    /** {@code .ci/outside standby} has the renewals of a whole day. */
+    @Test
+    void the_guard_does_not_grow_with_its_renewals() throws Exception {
+        Guard guard = guard();
+        Path pages =
+                Path.of("/proc/" + startDaemon(guard).parent().orElseThrow().pid() + "/statm");
+        List<Integer> sizes = new ArrayList<>();
+        for (int round = 0; round < 2; round++) {
+            for (int renewal = 0; renewal < 1500; renewal++) {
+                assertEquals(Optional.empty(), guard.extend(Uptime.millis() + 120_000 + renewal % 2));
+            }
+            sizes.add(Integer.valueOf(Files.readString(pages).split(" ", -1)[1]));
+        }
+
+        assertTrue(guard.close());
+        assertTrue(sizes.get(1) - sizes.get(0) < 25, "resident pages: " + sizes);
     }
 
     @Test

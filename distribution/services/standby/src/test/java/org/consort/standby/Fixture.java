@@ -19,7 +19,7 @@ final class Fixture {
 
     static CommandLine line(String... words) {
         return new CommandLine(
-                "[--address A] [--device D] [--check C] [--fence C] [--lease D] [--name N] [--start-timeout D] [--stop-timeout D]",
+                "[--address A] [--device D] [--check C] [--fence C] [--lease D] [--name N] [--start-timeout D] [--check-timeout D] [--stop-timeout D]",
                 List.of(words));
     }
 

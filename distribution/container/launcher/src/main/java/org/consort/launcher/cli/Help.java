@@ -23,7 +23,8 @@ final class Help {
         Run a container in the foreground
 
         stop [--force] [--home DIR]
-        Stop a container gracefully; --force kills it after 20 s
+        Hand the node's jobs and standby services over, and stop the container
+        The hand-over takes at most 90 s by default. --force skips it, and kills the container after 20 s.
 
         status [--wait DURATION] [--local] [--json] [--watch] [--home DIR]
         Show the groups and any problems. Exit code 0: healthy, 1: not running, 2: unhealthy
@@ -79,7 +80,7 @@ final class Help {
 
         standby SERVICE [--address ADDRESS/PREFIX] [--device DEVICE] [--check COMMAND] [--fence COMMAND] [--name NAME] [--lease DURATION] [--start-timeout DURATION] [--check-timeout DURATION] [--stop-timeout DURATION] [--group GROUP] [--home DIR] [--at HOST:PORT] [--token FILE] -- PROGRAM...
         Run a daemon on exactly one of the machines that run this command
-        The program must stay in the foreground. See docs/guide/standby.md.
+        The program must stay in the foreground. SIGHUP and SIGUSR1 are passed to it. See docs/guide/standby.md.
           --address        an IPv4 or IPv6 address on --device that moves with the daemon; needs root
           --check          succeeds while the daemon works; runs every second
           --fence          powers off $CONSORT_PREVIOUS, a holder that has not confirmed its stop

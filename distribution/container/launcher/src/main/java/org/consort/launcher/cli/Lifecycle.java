@@ -22,6 +22,7 @@ import org.consort.commands.Json;
 import org.consort.launcher.client.AdminSocket;
 import org.consort.launcher.client.ContainerProcess;
 import org.consort.launcher.client.EtcFolder;
+import org.consort.launcher.client.HandOver;
 import org.consort.launcher.client.HomeFolders;
 
 /**
@@ -117,6 +118,15 @@ record Lifecycle(Path base, Path home) {
                 out);
     }
 
+    /** Stops the container without its hand-over, and kills it if it does not stop. */
+    void stopNow() throws IOException {
+        if (ContainerProcess.in(home).isPresent()) {
+            HandOver.skip(home);
+        }
+        stop(true);
+    }
+
+    /** With {@code force}, kills a container that does not stop. */
     void stop(boolean force) throws IOException {
         Optional<ProcessHandle> running = ContainerProcess.in(home);
         if (running.isEmpty()) {
@@ -127,8 +137,10 @@ record Lifecycle(Path base, Path home) {
         long logged = log().length();
         if (!running.get().destroy()) {
             throw new IOException("cannot stop pid " + pid);
-        } else if (ContainerProcess.await(STOP_TIMEOUT, () -> !ContainerProcess.isAlive(pid))) {
+        } else if (HandOver.awaitEnd(List.of(home), () -> !ContainerProcess.isAlive(pid), STOP_TIMEOUT)) {
             System.out.println("stopped");
+            findInLog(logged, ".* (the hand-over (is incomplete|has failed).*)", "$1")
+                    .forEach(System.out::println);
             findInLog(logged, ".*CONSORT-H709 (.*)", "$1").forEach(System.out::println);
         } else if (force) {
             running.get().destroyForcibly();

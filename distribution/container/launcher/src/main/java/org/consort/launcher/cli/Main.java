@@ -87,7 +87,13 @@ public final class Main {
         switch (verb) {
             case "create" -> new CreateCommand(BASE, home, line).run();
             case "run" -> System.out.println(container.run());
-            case "stop" -> container.stop(line.has("--force"));
+            case "stop" -> {
+                if (line.has("--force")) {
+                    container.stopNow();
+                } else {
+                    container.stop(false);
+                }
+            }
             case "upgrade" -> new UpgradeCommand(BASE, home, line).run();
             case "example" -> ExampleRun.run(operands);
             case "prepare" -> Lifecycle.archiveClasses(BASE);

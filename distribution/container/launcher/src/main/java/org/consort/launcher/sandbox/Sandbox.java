@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.consort.commands.CommandLine;
-import org.consort.launcher.client.ContainerProcess;
+import org.consort.launcher.client.HandOver;
 import org.consort.launcher.client.HomeFolders;
 import org.consort.launcher.client.TrustedPaths;
 
@@ -128,8 +128,9 @@ public final class Sandbox {
             member.process().ifPresent(running::add);
         }
         running.forEach(ProcessHandle::destroy);
-        if (!ContainerProcess.await(
-                Duration.ofSeconds(STOP_SECONDS), () -> running.stream().noneMatch(ProcessHandle::isAlive))) {
+        List<Path> homes = members().stream().map(SandboxMember::home).toList();
+        if (!HandOver.awaitEnd(
+                homes, () -> running.stream().noneMatch(ProcessHandle::isAlive), Duration.ofSeconds(STOP_SECONDS))) {
             running.stream().filter(ProcessHandle::isAlive).forEach(each -> {
                 System.out.println("killing pid " + each.pid() + ": it did not stop within " + STOP_SECONDS + " s");
                 each.destroyForcibly();

@@ -1,0 +1,119 @@
+package org.consort.launcher;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.consort.launcher.client.HandOver;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The first phase of a planned stop, in which jobs and standby services move to other nodes. All bundles still run.
+ *
+ * <p>A bundle takes part with a service {@code Function<Duration, Optional<String>>} that has the property {@code consort.handover=true}. It is called
+ * again and again with the time limit of the whole phase, does not block, and returns what it still waits for. The launcher shares only the JDK's
+ * types with bundles.
+ */
+final class HandOverPhase {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HandOverPhase.class);
+    private static final String LIMIT_PROPERTY = "consort.handover.timeout.ms";
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final BundleContext context;
+    private final Path home;
+    private final Duration limit;
+    private final Set<ServiceReference<?>> failed = new HashSet<>();
+
+    /** @throws IllegalArgumentException if the time limit is invalid */
+    HandOverPhase(BundleContext context, Path home) throws IOException {
+        String millis = Objects.requireNonNullElse(context.getProperty(LIMIT_PROPERTY), "90000")
+                .strip();
+        if (!millis.matches("\\d{1,8}") || Long.parseLong(millis) < 10_000) {
+            throw new IllegalArgumentException(LIMIT_PROPERTY + " in etc/container.properties is '" + millis
+                    + "', but must be from 10000 to 99999999");
+        }
+        this.context = context;
+        this.home = home;
+        this.limit = Duration.ofMillis(Long.parseLong(millis));
+        Files.deleteIfExists(home.resolve(HandOver.SKIP_FILE));
+        Files.deleteIfExists(home.resolve(HandOver.PROGRESS_FILE));
+    }
+
+    /** Returns when nothing is left to hand over, or after the time limit. */
+    void run() {
+        long beganNanos = System.nanoTime();
+        long reportAtNanos = beganNanos + REPORT_NANOS / 4;
+        String logged = "";
+        while (!Files.exists(home.resolve(HandOver.SKIP_FILE))) {
+            String waiting = advance();
+            long leftNanos = limit.toNanos() - (System.nanoTime() - beganNanos);
+            if (waiting.isEmpty()) {
+                return;
+            } else if (leftNanos < 0) {
+                LOG.warn("the hand-over is incomplete after {}={}: {}", LIMIT_PROPERTY, limit.toMillis(), waiting);
+                return;
+            } else if (System.nanoTime() - reportAtNanos >= 0) {
+                reportAtNanos = System.nanoTime() + REPORT_NANOS;
+                if (!waiting.equals(logged)) {
+                    LOG.info("handing over {}", waiting);
+                    logged = waiting;
+                }
+                report(waiting, TimeUnit.NANOSECONDS.toSeconds(leftNanos));
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+
+    private String advance() {
+        try {
+            ServiceReference<?>[] parts =
+                    context.getServiceReferences(Function.class.getName(), "(consort.handover=true)");
+            return Stream.ofNullable(parts)
+                    .flatMap(Stream::of)
+                    .flatMap(reference -> advance(reference).stream())
+                    .sorted()
+                    .collect(Collectors.joining("; "));
+        } catch (InvalidSyntaxException | IllegalStateException frameworkHasStopped) {
+            return "";
+        }
+    }
+
+    /** The failure of one part must not cut the others short. */
+    private Optional<String> advance(ServiceReference<?> reference) {
+        try {
+            @SuppressWarnings("unchecked") // The contract of the property.
+            var part = (Function<Duration, Optional<String>>) context.getService(reference);
+            return part == null || failed.contains(reference) ? Optional.empty() : part.apply(limit);
+        } catch (RuntimeException e) {
+            LOG.error("the hand-over has failed in {}, and continues without it", reference.getBundle(), e);
+            failed.add(reference);
+            return Optional.empty();
+        }
+    }
+
+    private void report(String waiting, long leftSeconds) {
+        try {
+            // Rounded, so that the text changes only now and then.
+            Files.writeString(
+                    home.resolve(HandOver.PROGRESS_FILE),
+                    "handing over " + waiting + " (at most " + (leftSeconds / 10 + 1) * 10 + " s more)\n");
+        } catch (IOException e) {
+            LOG.debug("the progress is only in the log", e);
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package org.consort.launcher.client;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+
+/** How a command follows the hand-over of containers that it stops. It uses files, because a signal carries no arguments and gets no reply. */
+public final class HandOver {
+
+    /** While a container hands over, it rewrites this file in its home every second, with what it waits for. */
+    public static final String PROGRESS_FILE = "run/handover";
+
+    /** If this file exists in its home, a container does not hand over. */
+    public static final String SKIP_FILE = "run/handover.skip";
+
+    private HandOver() {}
+
+    /** Has the container that runs in this home skip its hand-over, or the rest of it. */
+    public static void skip(Path home) {
+        try {
+            Files.write(home.resolve(SKIP_FILE), new byte[0]);
+        } catch (IOException e) {
+            System.err.println("consort: cannot skip the hand-over: " + e);
+        }
+    }
+
+    /** Prints the progress until the containers have ended. Returns false if they report none for too long. A hand-over has its own time limit. */
+    public static boolean awaitEnd(List<Path> homes, BooleanSupplier haveEnded, Duration silence) {
+        Map<Path, String> shown = new HashMap<>();
+        while (!haveEnded.getAsBoolean()) {
+            long reported = lastReport(homes);
+            if (!ContainerProcess.await(silence, () -> haveEnded.getAsBoolean() || lastReport(homes) != reported)) {
+                return false;
+            }
+            for (Path home : homes) {
+                String text = progress(home);
+                if (text.endsWith("\n") && !text.equals(shown.put(home, text))) {
+                    System.out.print(text);
+                }
+            }
+        }
+        return true;
+    }
+
+    private static long lastReport(List<Path> homes) {
+        return homes.stream()
+                .mapToLong(home -> home.resolve(PROGRESS_FILE).toFile().lastModified())
+                .sum();
+    }
+
+    private static String progress(Path home) {
+        try {
+            return Files.readString(home.resolve(PROGRESS_FILE));
+        } catch (IOException isNotHandingOver) {
+            return "";
+        }
+    }
+}
