@@ -1031,7 +1031,7 @@ paths:
                 id: { type: string, pattern: "^[A-Za-z0-9._-]{1,64}$", description: "The job's id. Defaults to a random id" }
                 command: { type: array, minItems: 1, items: { type: string }, description: "The program and its arguments, which run without a shell" }
                 shell: { type: string, description: "A line for /bin/sh, instead of a command" }
-                directory: { type: string, description: "The working directory. Defaults to the container's home" }
+                directory: { type: string, description: "The absolute path of a working directory on shared storage. By default, the job has its own" }
                 environment: { $ref: "#/components/schemas/Texts", description: "Environment variables, in addition to those of the container" }
                 timeMillis: { type: integer, minimum: 1, description: "The time limit. A job that exceeds it is terminated and is FAILED" }
                 cpuSeconds: { type: integer, minimum: 1, description: "The CPU time limit for each process" }
@@ -1040,9 +1040,9 @@ paths:
                 member: { type: string, description: "Run only on this member" }
                 having: { $ref: "#/components/schemas/Texts", description: "Run only on members with these properties" }
                 after: { type: array, maxItems: 100, items: { type: string }, description: "Jobs that must succeed first" }
-                attempts: { type: integer, minimum: 1, maximum: 100, default: 1, description: "The maximum number of starts. A job is restarted only if its member is lost" }
+                attempts: { type: integer, minimum: 1, maximum: 100, default: 1, description: "The maximum number of starts. A job is restarted only if its member is lost. A planned stop does not count" }
                 ranks: { type: integer, minimum: 1, maximum: 10000, default: 1, description: "How many slots the job needs at once. The command runs once, and starts the other processes" }
-                checkpoint: { type: string, description: "A glob for the names of checkpoints in $CONSORT_CHECKPOINT_DIR" }
+                checkpoint: { type: string, description: "A glob for files in the job's own directory. When one was written, the directory is saved" }
                 copies: { type: integer, minimum: 1, maximum: 9, default: 2, description: "How many members keep each checkpoint. Requires checkpoint" }
       responses:
         "200":
@@ -1088,13 +1088,64 @@ paths:
                   text: { type: string }
                   base64: { type: string, description: "Replaces text if the output is not valid UTF-8" }
         default: { $ref: "#/components/responses/Problem" }
+  /v1/groups/{group}/jobs/{job}/archives/{sha256}:
+    parameters:
+      - $ref: "#/components/parameters/group"
+      - $ref: "#/components/parameters/job"
+      - { name: sha256, in: path, required: true, description: "The digest of one of the job's files or checkpoints", schema: { $ref: "#/components/schemas/Hex" } }
+    get:
+      operationId: getJobArchive
+      summary: Download a copy of a job's directory
+      responses:
+        "200":
+          description: A tar archive. If it can't be read or is damaged, the body is shorter than its Content-Length
+          content:
+            application/x-tar:
+              schema: { type: string, format: binary }
+        default: { $ref: "#/components/responses/Problem" }
+  /v1/groups/{group}/job-input:
+    parameters:
+      - $ref: "#/components/parameters/group"
+    get:
+      operationId: getJobInputLimit
+      summary: Get the size of the largest input that this node accepts now
+      responses:
+        "200":
+          description: The limit
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [limitBytes]
+                additionalProperties: false
+                properties:
+                  limitBytes: { type: integer }
+        default: { $ref: "#/components/responses/Problem" }
+    post:
+      operationId: submitJobWithInput
+      summary: Submit a job with the files that it starts with
+      parameters:
+        - { name: progress, in: query, description: "Respond with one JSON object on each line, to keep the connection alive. The last is the job or a problem", schema: { type: boolean, default: false } }
+      requestBody:
+        required: true
+        description: One line with the job, as for submitJob, followed by an uncompressed tar archive
+        content:
+          application/octet-stream:
+            schema: { type: string, format: binary }
+      responses:
+        "200":
+          description: The job and its input are stored, and survive the loss of any member
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/Job" }
+        default: { $ref: "#/components/responses/Problem" }
   /v1/groups/{group}/jobs/{job}/cancel:
     parameters:
       - $ref: "#/components/parameters/group"
       - $ref: "#/components/parameters/job"
     post:
       operationId: cancelJob
-      summary: Cancel a queued or running job. A finished job is not changed
+      summary: Cancel a job, and delete its files. A finished job keeps its state
       responses:
         "200":
           description: The job. If it is still running, it will end shortly
@@ -1532,16 +1583,22 @@ components:
         checkpoints:
           type: array
           description: The last two committed checkpoints, the newest first. Only GET requests list them
-          items:
-            type: object
-            required: [name, attempt, bytes, written, holders]
-            additionalProperties: false
-            properties:
-              name: { type: string }
-              attempt: { type: integer }
-              bytes: { type: integer }
-              written: { type: string, format: date-time }
-              holders: { type: array, items: { type: string }, description: "The current members that have a copy" }
+          items: { $ref: "#/components/schemas/JobArchive" }
+        files:
+          type: array
+          description: Its result or, until it has a later archive, its input. Only GET requests list them
+          items: { $ref: "#/components/schemas/JobArchive" }
+    JobArchive:
+      type: object
+      required: [name, attempt, bytes, sha256, written, holders]
+      additionalProperties: false
+      properties:
+        name: { type: string, description: "The file that has caused a checkpoint; otherwise 'input' or 'result'" }
+        attempt: { type: integer, description: "0 for the input" }
+        bytes: { type: integer }
+        sha256: { $ref: "#/components/schemas/Hex" }
+        written: { type: string, format: date-time }
+        holders: { type: array, items: { type: string }, description: "The current members that have a copy" }
     Hex:
       type: string
       pattern: "^[0-9a-f]+$"

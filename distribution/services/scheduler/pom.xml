@@ -24,6 +24,11 @@
     </dependency>
     <dependency>
       <groupId>org.osgi</groupId>
+      <artifactId>org.osgi.service.cm</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.osgi</groupId>
       <artifactId>org.osgi.service.component.annotations</artifactId>
       <scope>provided</scope>
     </dependency>
@@ -60,6 +65,11 @@
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-junit</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

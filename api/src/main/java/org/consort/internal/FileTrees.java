@@ -16,8 +16,10 @@ public final class FileTrees {
     /** Deletes a file or a directory with its contents, if it exists. Follows no links. Another thread may be deleting the same files. */
     public static void delete(Path path) throws IOException {
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            if (!Files.isWritable(path)) {
+            if (!Files.isWritable(path) || !Files.isReadable(path) || !Files.isExecutable(path)) {
                 path.toFile().setWritable(true);
+                path.toFile().setReadable(true);
+                path.toFile().setExecutable(true);
             }
             for (Path child : list(path)) {
                 delete(child);

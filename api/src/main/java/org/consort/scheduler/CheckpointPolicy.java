@@ -5,12 +5,13 @@ import java.nio.file.PathMatcher;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * Which files of a job are checkpoints, and how many members keep them.
+ * When a job's directory is saved as a checkpoint, and how many members keep it.
  *
- * <p>The command writes a file or directory in {@code $CONSORT_CHECKPOINT_DIR}, and renames it to a matching name when it is complete. The scheduler
- * then moves it away, and copies it. A later attempt finds it at {@code $CONSORT_RESTART}. See {@code docs/guide/checkpoints.md}.
+ * <p>When the command has written and closed a file that matches the pattern, the scheduler pauses it, and copies its whole directory. A later
+ * attempt starts in that copy. See {@code docs/guide/checkpoints.md}.
  *
- * @param pattern a {@linkplain java.nio.file.FileSystem#getPathMatcher glob} of 1 to 255 characters without a slash, such as {@code restart.*}
+ * @param pattern a {@linkplain java.nio.file.FileSystem#getPathMatcher glob} of 1 to 255 characters for regular files, relative to the job's directory,
+ *     such as {@code restart.*}. If a checkpoint has several files, it names the one that is written last
  * @param copies how many members must have a checkpoint on disk before it is committed, including the one that runs the command: 1 to
  *     {@link #MAX_COPIES}
  */
@@ -28,9 +29,9 @@ public record CheckpointPolicy(String pattern, int copies) {
      * @throws IllegalArgumentException says what is wrong
      */
     public CheckpointPolicy {
-        if (!pattern.matches("[^/\0]{1,255}")) {
+        if (!pattern.matches("[^\0]{1,255}") || ("/" + pattern + "/").matches("(?s).*/\\.{0,2}/.*")) {
             throw new IllegalArgumentException("invalid checkpoint pattern '" + pattern
-                    + "': use a file name without a directory, such as 'restart.*'");
+                    + "': use a path within the job's directory, such as 'restart.*' or 'step-*/done'");
         }
         if (copies < 1 || copies > MAX_COPIES) {
             throw new IllegalArgumentException(copies + " copies: use 1 to " + MAX_COPIES);
@@ -38,7 +39,7 @@ public record CheckpointPolicy(String pattern, int copies) {
         var unused = compile(pattern);
     }
 
-    /** Returns a matcher for the file names of checkpoints. */
+    /** Returns a matcher for paths that are relative to the job's directory. */
     public PathMatcher matcher() {
         return compile(pattern);
     }

@@ -21,8 +21,8 @@ import org.consort.MemberId;
  * @param ended time when it finished, by the clock of the member that recorded it; empty until then
  * @param exitCode exit code of its command; empty if the command was killed or has not ended
  * @param detail why it is in this state, as a message for operators; may be empty
- * @param checkpoints its last two committed checkpoints, the newest first. They are deleted when the job succeeds or is cancelled. The results of
- *     {@link Scheduler#submit} and {@link Scheduler#cancel} do not list them
+ * @param archives the copies of its directory that can be {@linkplain Scheduler#fetch fetched}, the newest first. They are deleted when the job is
+ *     cancelled. The results of {@link Scheduler#submit} and {@link Scheduler#cancel} do not list them
  */
 public record Job(
         JobSpec spec,
@@ -33,11 +33,11 @@ public record Job(
         Optional<Instant> ended,
         OptionalInt exitCode,
         String detail,
-        List<Checkpoint> checkpoints) {
+        List<Archive> archives) {
 
     /** Copies the list. */
     public Job {
-        checkpoints = List.copyOf(checkpoints);
+        archives = List.copyOf(archives);
     }
 
     /** The state of a job. */
@@ -48,11 +48,11 @@ public record Job(
         RUNNING,
         /** Its command ended with exit code 0. */
         SUCCEEDED,
-        /** Its command ended with another exit code, was killed at a limit, or could not be started. */
+        /** Its command ended with another exit code, or was killed at a limit. */
         FAILED,
         /** It was cancelled. */
         CANCELLED,
-        /** Its member left the group or stopped its scheduler while it ran, and it may not be started again. Its progress is unknown. */
+        /** Its member was lost or stopped while it ran, and it may not be started again. Its progress is unknown. */
         LOST,
         /** It never ran, because a job that it depends on did not succeed. */
         SKIPPED;
@@ -73,9 +73,17 @@ public record Job(
      * @param started time of its start, by the clock of that member
      * @param cancelled whether its cancellation was requested
      * @param slots how many ranks each member has, including the one that runs the command
+     * @param returned whether its member gave the job back, because it was stopped or could not start the command. The next attempt then has the
+     *     same number
      */
     public record Attempt(
-            int number, MemberId member, long token, Instant started, boolean cancelled, Map<MemberId, Integer> slots) {
+            int number,
+            MemberId member,
+            long token,
+            Instant started,
+            boolean cancelled,
+            Map<MemberId, Integer> slots,
+            boolean returned) {
 
         /** Copies and sorts the map. */
         public Attempt {
@@ -84,20 +92,37 @@ public record Job(
     }
 
     /**
-     * A committed checkpoint.
+     * A copy of the job's directory.
      *
-     * @param name of its file or directory
-     * @param attempt the number of the attempt that wrote it
+     * @param name of the file that has caused a checkpoint; otherwise {@code input} or {@code result}
+     * @param attempt the number of the attempt that wrote it; 0 for the input
      * @param bytes the size of one copy
-     * @param written when the scheduler took it, by the clock of that attempt's member
+     * @param sha256 its digest, in hexadecimal
+     * @param written when the scheduler took it, by the clock of the member that did
      * @param holders the names of the current members that have a copy
      */
-    public record Checkpoint(String name, int attempt, long bytes, Instant written, List<String> holders) {
+    public record Archive(
+            Kind kind, String name, int attempt, long bytes, String sha256, Instant written, List<String> holders) {
+
+        /** When an archive was made. */
+        public enum Kind {
+            /** At the submission. It is kept until there is a later archive. */
+            INPUT,
+            /** During an attempt. The last two are kept; after the job's end only one, and none if it has succeeded. */
+            CHECKPOINT,
+            /** At the end of the job, unless the directory was empty. */
+            RESULT
+        }
 
         /** Copies the list. */
-        public Checkpoint {
+        public Archive {
             holders = List.copyOf(holders);
         }
+    }
+
+    /** Its archives of one kind, the newest first. */
+    public List<Archive> archives(Archive.Kind kind) {
+        return archives.stream().filter(each -> each.kind() == kind).toList();
     }
 
     /** The id of the job. */

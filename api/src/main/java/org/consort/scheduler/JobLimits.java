@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The resources that a job may use. If a member can't set a limit, it does not run the job: the job fails and says why.
+ * The resources that a job may use. If a member can't set a limit, it declines the job.
  *
  * @param time maximum time from start to end; after that, all processes of the job are killed, and it has failed
  * @param cpu processor time of each of its processes, in whole seconds ({@code ulimit -t})

@@ -15,16 +15,16 @@ import java.util.regex.Pattern;
  *
  * @param id identifies the job: 1 to 64 characters of {@code [A-Za-z0-9._-]}, chosen by the submitter
  * @param command the program and its arguments; they are not interpreted by a shell
- * @param directory working directory; empty for the home of the container that runs the job
+ * @param directory the absolute path of a working directory on shared storage; empty for a directory of its own, which the scheduler keeps
  * @param environment environment variables, in addition to those of that container
  * @param limits the resources that it may use
  * @param target the members that may run it
  * @param after ids of jobs that must succeed before it starts; if one does not, this job is skipped
- * @param attempts the maximum number of starts. A job is started again only if its member leaves the group while running it. With 1, it
- *     runs at most once
+ * @param attempts the maximum number of starts. A job is started again only if its member is lost or stopped while running it, and a planned
+ *     stop does not count. With 1 and no checkpoint, it runs at most once
  * @param ranks the number of slots that it needs at once, on one or more members: 1 to {@link #MAX_RANKS}. The command runs once, and starts the
  *     other processes, for example with {@code mpirun}. The loss of any of these members ends the attempt
- * @param checkpoint which of its files a later attempt resumes from; empty if each attempt starts from the beginning
+ * @param checkpoint when its own directory is saved for later attempts; empty if each attempt starts from the input
  */
 public record JobSpec(
         String id,
@@ -65,10 +65,16 @@ public record JobSpec(
                 "job '" + id + "' depends on " + after.size() + " jobs; the limit is " + MAX_COUNT);
         check(attempts >= 1 && attempts <= MAX_COUNT, attempts + " attempts: use 1 to " + MAX_COUNT);
         check(ranks >= 1 && ranks <= MAX_RANKS, ranks + " ranks: use 1 to " + MAX_RANKS);
+        directory.ifPresent(path -> {
+            check(path.startsWith("/"), "the directory '" + path + "' must be an absolute path on the members");
+            check(
+                    checkpoint.isEmpty(),
+                    "a job in a shared directory needs no checkpoints, because its files are on all members: leave out one of the two");
+        });
         List<String> texts = new ArrayList<>(command);
         directory.ifPresent(texts::add);
         environment.forEach((name, value) -> {
-            check(!name.isEmpty() && name.indexOf('=') < 0, "'" + name + "' is not a valid environment variable name");
+            check(name.matches("[A-Za-z_]\\w*"), "'" + name + "' is not a valid environment variable name");
             texts.add(name);
             texts.add(value);
         });
@@ -159,7 +165,7 @@ public record JobSpec(
         return new JobSpec(id, command, directory, environment, limits, target, after, attempts, count, checkpoint);
     }
 
-    /** Returns a copy with a {@link CheckpointPolicy}. To resume from a checkpoint, the job also needs more than one {@linkplain #attempts(int) attempt}. */
+    /** Returns a copy with a {@link CheckpointPolicy}. To resume after a crash, the job also needs more than one {@linkplain #attempts(int) attempt}. */
     public JobSpec checkpoint(String pattern, int copies) {
         Optional<CheckpointPolicy> policy = Optional.of(new CheckpointPolicy(pattern, copies));
         return new JobSpec(id, command, directory, environment, limits, target, after, attempts, ranks, policy);

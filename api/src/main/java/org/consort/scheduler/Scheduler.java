@@ -1,5 +1,7 @@
 package org.consort.scheduler;
 
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,8 +28,29 @@ public interface Scheduler {
     CompletableFuture<Job> submit(JobSpec spec);
 
     /**
+     * Queues a job with the files that it starts with. Completes when two members, or as many as its {@link CheckpointPolicy} says, have them on disk;
+     * or all members with a scheduler, if there are fewer. It is safe to try again with the same bytes.
+     *
+     * @param input an uncompressed tar archive of at most {@link #inputLimitBytes}, without links that leave it. It is read on another thread, and
+     *     not closed
+     * @throws IllegalArgumentException if the job names a {@linkplain JobSpec#directory() directory}
+     */
+    CompletableFuture<Job> submit(JobSpec spec, InputStream input);
+
+    /** The size of the largest input that this member accepts now, given its settings and its free disk space. */
+    long inputLimitBytes();
+
+    /**
+     * Writes one of a job's {@linkplain Job#archives() archives} in the tar format, on another thread. Any member can do that, if one that is running
+     * has a copy. If the archive is damaged, the future fails before the last bytes are written. The stream is not closed.
+     *
+     * @param sha256 identifies the archive
+     */
+    CompletableFuture<Void> fetch(String id, String sha256, OutputStream out);
+
+    /**
      * Cancels a job. A queued job never runs. A running job is killed with all processes that it has started; {@link #finished} completes when that
-     * is done. A finished job stays as it is, but its checkpoints are deleted.
+     * is done. A finished job keeps its state. In all cases, its archives are deleted.
      */
     CompletableFuture<Job> cancel(String id);
 

@@ -8,8 +8,12 @@ public enum SchedulerError implements ErrorCode {
     NO_SUCH_JOB,
     /** Another job has this id. */
     ID_TAKEN,
-    /** Too many jobs are stored. Try again later. */
+    /** Too many jobs are stored, or too few members have room for the input. Try again later. */
     FULL,
+    /** The input is too large, is not a tar archive, or has a file that is not allowed. */
+    INVALID_INPUT,
+    /** The job has no such archive any more, or no running member has an intact copy. */
+    NO_ARCHIVE,
     /** This member is not in {@code security.operators}. */
     NOT_ALLOWED
 }

@@ -95,6 +95,14 @@ class CommandsTest {
         0 job wait j@ -> SUCCEEDED 0 a
         0 job show j@ -> echo hello.*STARTED
         0 job output j@ -> hello
+        1 job fetch j@ DIR/none -> has no result
+        0 job submit mv f0-1.json moved --id i@ --input DIR/f0-1.json -> QUEUED
+        1 job submit mv f0-1.json moved --id i@ --input DIR/f0-2.json -> a different job
+        0 job wait i@ -> SUCCEEDED
+        0 job fetch i@ DIR/r@ -> SUCCEEDED result
+        1 job fetch i@ DIR/r@ -> already exists
+        0 job submit test -s moved --id m@ --input DIR/r@ -> QUEUED
+        0 job wait m@ -> SUCCEEDED
         0 job submit true --id k@ --member nobody -> QUEUED
         0 job list -> QUEUED
         0 job cancel k@ -> CANCELLED

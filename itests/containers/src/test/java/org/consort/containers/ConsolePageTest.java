@@ -85,7 +85,7 @@ class ConsolePageTest {
         node.showJobs("""
                 {"count": 1, "jobs": [{"id": "melt", "state": "RUNNING", "why": "resumed from restart.400", "command": ["./run.sh"], "place": 2,
                  "submitted": "2026-12-17T10:00:00Z", "attempt": 2, "attempts": 5, "ranks": 4, "slots": {"a": 2, "c": 2}, "copies": 2,
-                 "checkpoints": [{"name": "restart.900", "attempt": 2, "bytes": 353000, "written": "2026-12-17T10:05:00Z", "holders": ["c"]}]}]}
+                 "checkpoints": [{"name": "restart.900", "attempt": 2, "bytes": 353000, "sha256": "00", "written": "2026-12-17T10:05:00Z", "holders": ["c"]}]}]}
                 """, """
                 {"count": 1, "jobs": [{"id": "report", "state": "FAILED", "exitCode": 3, "why": "", "command": ["report"], "place": 1,
                  "submitted": "2026-12-17T09:00:00Z", "attempt": 1, "attempts": 1, "ranks": 1, "slots": {"b": 1}}]}

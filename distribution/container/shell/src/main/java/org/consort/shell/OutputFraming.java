@@ -3,6 +3,7 @@ package org.consort.shell;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 
 /** Sends bytes in frames, each with its type and length; see the launcher's client. Used only by the thread of a session. */
 final class OutputFraming extends OutputStream {
@@ -12,6 +13,9 @@ final class OutputFraming extends OutputStream {
     static final int END = 3;
     static final int PROMPT = 4;
     static final int WORDS = 5;
+
+    /** The client refuses larger frames. */
+    private static final int FRAME_BYTES = 1 << 20;
 
     private final DataOutputStream out;
     private final int type;
@@ -29,10 +33,13 @@ final class OutputFraming extends OutputStream {
     /** Sends each frame in a single write, so that output and error output do not mix. */
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
-        if (length > 0) {
-            byte[] piece = new byte[5 + length];
-            java.nio.ByteBuffer.wrap(piece).put((byte) type).putInt(length).put(bytes, offset, length);
-            out.write(piece);
+        for (int done = 0; done < length; done += FRAME_BYTES) {
+            int next = Math.min(FRAME_BYTES, length - done);
+            out.write(ByteBuffer.allocate(5 + next)
+                    .put((byte) type)
+                    .putInt(next)
+                    .put(bytes, offset + done, next)
+                    .array());
         }
     }
 

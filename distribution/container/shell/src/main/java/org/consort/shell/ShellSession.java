@@ -6,6 +6,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -72,7 +73,7 @@ final class ShellSession implements Runnable {
             session.put("SCOPE", "consort:gogo:felix:*");
             BufferedReader lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
             if (mode.equals("request")) {
-                code = respond(command.split(" ", -1), in, console);
+                code = respond(command.split(" ", -1), in, new OutputFraming(out, OutputFraming.OUTPUT), console);
             } else if (mode.equals("run")) {
                 code = execute(session, command, errors, NOBODY);
             } else if (mode.equals("lines")) {
@@ -100,11 +101,12 @@ final class ShellSession implements Runnable {
                 .write(ByteBuffer.allocate(4).putInt(code).array());
     }
 
-    /** The head has the method, the target, the timeout, and the length of the body. */
-    private int respond(String[] head, DataInputStream in, PrintStream console) throws IOException {
+    /** The head has the method, the target, the timeout, and the length of the body, which is -1 if that comes in chunks. */
+    private int respond(String[] head, DataInputStream in, OutputStream out, PrintStream console) throws IOException {
         Endpoint.Request request = new Endpoint.Request(head[0], head[1], Optional.of(Duration.parse(head[2])));
+        int length = Integer.parseInt(head[3]);
         return new LocalEndpoint(node, console::checkError)
-                .send(request, in, Integer.parseInt(head[3]), console::println);
+                .exchange(request, length < 0 ? new ChunkedInput(in) : in, Math.max(0, length), out);
     }
 
     /** The user at the other end. */

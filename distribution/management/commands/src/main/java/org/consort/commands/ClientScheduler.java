@@ -1,5 +1,7 @@
 package org.consort.commands;
 
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +31,30 @@ final class ClientScheduler implements Scheduler {
     public CompletableFuture<Job> submit(JobSpec spec) {
         request.requireToken(COMMANDS);
         return scheduler.submit(spec);
+    }
+
+    @Override
+    public CompletableFuture<Job> submit(JobSpec spec, InputStream input) {
+        request.requireToken(COMMANDS);
+        return scheduler.submit(spec, input);
+    }
+
+    /** Also tells a client whether it may submit, before it uploads anything. */
+    @Override
+    public long inputLimitBytes() {
+        request.requireToken(COMMANDS);
+        return scheduler.inputLimitBytes();
+    }
+
+    @Override
+    public CompletableFuture<Void> fetch(String id, String sha256, OutputStream out) {
+        checkFetch();
+        return scheduler.fetch(id, sha256, out);
+    }
+
+    /** Jobs run as the container's user too, so that is not enough to read files. */
+    void checkFetch() {
+        request.requireToken("the files of a job can contain secrets");
     }
 
     @Override

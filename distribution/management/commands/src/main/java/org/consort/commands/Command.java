@@ -1,5 +1,6 @@
 package org.consort.commands;
 
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -34,6 +35,13 @@ public final class Command {
     Map<String, Object> success = Map.of();
     Consumer<Map<String, Object>> before = values -> {};
     BiConsumer<Map<String, Object>, Map<String, Object>> after = (values, response) -> {};
+
+    Sender sender = Conversation::send;
+
+    /** Sends the request of a command, and any others that it needs. Returns the JSON that is printed. */
+    interface Sender {
+        String send(Conversation conversation, Endpoint.Request request) throws IOException;
+    }
 
     /**
      * Describes a command that prints a receipt.
@@ -82,6 +90,12 @@ public final class Command {
     /** Adds fields to the response, which is the step's second argument, before it is printed as a table. */
     Command after(BiConsumer<Map<String, Object>, Map<String, Object>> step) {
         after = step;
+        return this;
+    }
+
+    /** For a command that transfers files. */
+    Command sentBy(Sender other) {
+        sender = other;
         return this;
     }
 

@@ -2,7 +2,6 @@ package org.consort.commands;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -94,8 +93,9 @@ public final class CommandRunner {
             }
         };
         try {
-            Endpoint.Request request = request(node, directory, progress);
-            String text = send(node, request, progress);
+            Conversation conversation = new Conversation(node, directory, values, progress);
+            Endpoint.Request request = request(conversation);
+            String text = command.sender.send(conversation, request);
             if (line.has("--json")) {
                 out.println(text);
             }
@@ -116,7 +116,8 @@ public final class CommandRunner {
         }
     }
 
-    private Endpoint.Request request(Endpoint node, Path directory, Consumer<String> progress) throws IOException {
+    private Endpoint.Request request(Conversation conversation) throws IOException {
+        Endpoint node = conversation.node();
         // A handler that waits by itself uses at most three quarters of the request's time.
         Optional<Duration> timeout = values.get("--wait") instanceof Long millis
                 ? Optional.of(Duration.ofMillis(millis * 4 / 3).plusSeconds(10))
@@ -124,7 +125,8 @@ public final class CommandRunner {
         Optional<FeatureZip> feature = Optional.empty();
         Optional<byte[]> body = Optional.empty();
         if (values.get("FILE") instanceof String file) {
-            feature = Optional.of(new FeatureZip(directory, file, line.values("--repository"), progress));
+            feature = Optional.of(new FeatureZip(
+                    conversation.directory(), file, line.values("--repository"), conversation.progress()));
             body = node.isInContainer() ? body : Optional.of(feature.get().bytes());
         } else if (command.body.startsWith("{")) {
             body = Command.fillJson(Json.parse(command.body), values).map(Json::write);
@@ -136,15 +138,14 @@ public final class CommandRunner {
         }
         line.value("--group").ifPresent(name -> values.put("GROUP", name));
         if (command.request.contains("{GROUP}") && !values.containsKey("GROUP")) {
-            values.put("GROUP", onlyGroup(node, timeout, progress));
+            values.put("GROUP", onlyGroup(conversation, timeout));
         }
         return new Endpoint.Request(command.method(), command.target(values), body, feature, timeout);
     }
 
-    private static String onlyGroup(Endpoint node, Optional<Duration> timeout, Consumer<String> progress)
-            throws IOException {
+    private static String onlyGroup(Conversation conversation, Optional<Duration> timeout) throws IOException {
         List<String> names = new ArrayList<>();
-        String text = send(node, new Endpoint.Request("GET", "/v1/groups", timeout), progress);
+        String text = conversation.send(new Endpoint.Request("GET", "/v1/groups", timeout));
         for (Object group : (List<?>) Json.parse(text).getOrDefault("groups", List.of())) {
             names.add(String.valueOf(((Map<?, ?>) group).get("name")));
         }
@@ -155,49 +156,5 @@ public final class CommandRunner {
                             : "specify a group with --group: " + String.join(", ", names));
         }
         return names.get(0);
-    }
-
-    /** Returns a successful response, without its lines of progress. */
-    private static String send(Endpoint node, Endpoint.Request request, Consumer<String> progress) throws IOException {
-        StringBuilder text = new StringBuilder();
-        try {
-            int status = node.send(request, next -> {
-                if (next.startsWith("{\"progress\":") && next.endsWith("}")) {
-                    progress.accept(String.valueOf(Json.parse(next).get("progress")));
-                } else {
-                    text.append(next);
-                }
-            });
-            if (status != Endpoint.OK) {
-                throw refusal(status, text.toString());
-            } else if (!text.toString().endsWith("}")) {
-                throw new IOException("the response is incomplete, or is not JSON");
-            }
-            return text.toString();
-        } catch (IOException e) {
-            String advice = request.isStreamed()
-                    ? "if the deployment has begun, 'feature history' shows its result"
-                    : "check that the node is running, or run 'consort doctor'";
-            throw new IOException(
-                    "no answer from " + node + " (" + e.getMessage() + "): " + advice
-                            + (request.method().equals("GET") || e instanceof ConnectException
-                                    ? ""
-                                    : ". The request may have been executed"),
-                    e);
-        }
-    }
-
-    private static CommandException refusal(int status, String text) {
-        Map<String, Object> problem = text.startsWith("{") ? Json.parse(text) : Map.of();
-        String detail = String.valueOf(problem.getOrDefault("detail", text));
-        if (problem.get("confirm") instanceof String option) {
-            return CommandException.unconfirmed(option, detail);
-        } else if (status == Problem.UNAUTHORIZED) {
-            // The JDK drops the text of this status if the request had a body.
-            detail = (detail.isEmpty() ? "the node requires a token" : detail) + " (pass one with --token FILE)";
-        } else if (problem.containsKey("reason")) {
-            detail += " (" + problem.get("reason") + ")";
-        }
-        return new CommandException(CommandException.FAILED, detail);
     }
 }

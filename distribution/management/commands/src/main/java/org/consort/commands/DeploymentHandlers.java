@@ -1,7 +1,5 @@
 package org.consort.commands;
 
-import java.io.IOException;
-import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -90,24 +88,7 @@ final class DeploymentHandlers {
     private ApiResponse respond(ApiRequest request, ClientDeployer deployer, ChangeSource source)
             throws InterruptedException {
 
-        if (request.choice("progress", FLAG).equals("false")) {
-            return ApiResponse.of(deploy(request, deployer, source, line -> {}));
-        }
-        StreamedBody stream = out -> {
-            Lines lines = new Lines(out);
-            try {
-                lines.write(deploy(request, deployer, source, line -> lines.write(Map.of("progress", line))));
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                lines.write(abandoned().response().content());
-            } catch (RuntimeException e) {
-                // The stream has begun with status 200, which is all that the audit log would show.
-                ApiResponse failure = Problem.of(e).response();
-                request.caller().audit("result=FAILED failure-status=" + failure.status());
-                lines.write(failure.content());
-            }
-        };
-        return ApiResponse.stream("application/x-ndjson", stream);
+        return ProgressResponse.of(request, lines -> deploy(request, deployer, source, lines));
     }
 
     private Map<String, Object> deploy(
@@ -155,29 +136,5 @@ final class DeploymentHandlers {
     private static Problem abandoned() {
         return Refusals.unknown(
                 "the server is stopping, or the client has disconnected. 'consort feature history' shows the result");
-    }
-
-    /** A response with one JSON object on each line. A deployment continues if its client disconnects, so writing never fails. */
-    private static final class Lines {
-
-        private final OutputStream out;
-        private boolean disconnected;
-
-        Lines(OutputStream out) {
-            this.out = out;
-        }
-
-        void write(Object content) {
-            if (disconnected) {
-                return;
-            }
-            try {
-                out.write(Json.write(content));
-                out.write('\n');
-                out.flush();
-            } catch (IOException e) {
-                disconnected = true;
-            }
-        }
     }
 }

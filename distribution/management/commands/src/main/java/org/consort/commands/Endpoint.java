@@ -2,6 +2,7 @@ package org.consort.commands;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -23,32 +24,51 @@ public interface Endpoint {
      * @param body empty if there is none
      * @param feature replaces the body if the endpoint {@link #isInContainer}
      * @param timeout empty for the node's default
+     * @param upload replaces the body. If reading it fails, the node does not get its end
      */
     record Request(
             String method,
             String target,
             Optional<byte[]> body,
             Optional<FeatureZip> feature,
-            Optional<Duration> timeout) {
+            Optional<Duration> timeout,
+            Optional<InputStream> upload) {
+
+        /** Creates a request without an upload. */
+        public Request(
+                String method,
+                String target,
+                Optional<byte[]> body,
+                Optional<FeatureZip> feature,
+                Optional<Duration> timeout) {
+            this(method, target, body, feature, timeout, Optional.empty());
+        }
 
         /** Creates a request without a body. */
         public Request(String method, String target, Optional<Duration> timeout) {
             this(method, target, Optional.empty(), Optional.empty(), timeout);
         }
 
-        /** Whether lines of progress precede the result. */
+        /** Whether the response may take any time, since lines of progress precede the result, or since it is an archive. */
         public boolean isStreamed() {
-            return target.contains("?progress=true");
+            return target.contains("?progress=true") || target.matches("[^?]*/jobs/[^/]+/archives/.*");
         }
     }
 
     /**
-     * Sends a request, and passes on the lines of the response as they arrive. Never repeats it, because the node may have executed it.
+     * Sends a request, and writes the response as it arrives. Never repeats it, because the node may have executed it.
      *
      * @return the status, as in HTTP
      * @throws IOException if there was no complete response
      */
-    int send(Request request, Consumer<String> lines) throws IOException;
+    int exchange(Request request, OutputStream out) throws IOException;
+
+    /** Like {@link #exchange}, for a response that consists of lines. */
+    default int send(Request request, Consumer<String> lines) throws IOException {
+        try (OutputStream out = splitLines(lines)) {
+            return exchange(request, out);
+        }
+    }
 
     /** Whether this process is the node. It then reads a feature's files itself, and its standard input is not the user's. */
     default boolean isInContainer() {

@@ -1,5 +1,9 @@
 package org.consort.commands;
 
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -9,7 +13,9 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consort.ConsortException;
 import org.consort.NotExecutedException;
@@ -21,12 +27,23 @@ import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.Scheduler;
 import org.consort.scheduler.SchedulerError;
+import org.consort.spi.Blocking;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Jobs of the group's scheduler: commands that run at its members. */
 final class JobHandlers {
 
+    private static final Logger LOG = LoggerFactory.getLogger(JobHandlers.class);
     private static final String JOBS = "/v1/groups/{group}/jobs";
     private static final String JOB = JOBS + "/{job}";
+    private static final String INPUT = "/v1/groups/{group}/job-input";
+    private static final int MAX_SPEC_BYTES = 256 << 10;
+    private static final Duration HEARTBEAT = Duration.ofSeconds(10);
+
+    /** Each transfer keeps a thread of the server for as long as it takes. */
+    private static final Semaphore TRANSFERS = new Semaphore(8);
+
     private static final int LONGEST_CHARACTER = 4;
 
     private JobHandlers() {}
@@ -42,7 +59,7 @@ final class JobHandlers {
                 new Command("job history [--limit N]", "List finished jobs", "GET ~/jobs?finished=true&limit={--limit}")
                         .prints("jobs: " + columns),
                 new Command(
-                                "job submit COMMAND... [--id ID] [--in DIRECTORY] [--env KEY=VALUE]... [--time DURATION] [--cpu DURATION]"
+                                "job submit COMMAND... [--id ID] [--input PATH] [--in DIRECTORY] [--env KEY=VALUE]... [--time DURATION] [--cpu DURATION]"
                                         + " [--memory SIZE] [--keep SIZE] [--member NAME] [--having KEY=VALUE]... [--after JOB]... [--attempts N]"
                                         + " [--ranks N] [--checkpoint PATTERN] [--copies N]",
                                 "Run a program with arguments; a single argument is a line for /bin/sh",
@@ -53,14 +70,16 @@ final class JobHandlers {
                                         + " 'timeMillis': '--time', 'cpuSeconds': '--cpu', 'memoryBytes': '--memory', 'outputBytes': '--keep',"
                                         + " 'member': '--member', 'having': '--having', 'after': '--after', 'attempts': '--attempts',"
                                         + " 'ranks': '--ranks', 'checkpoint': '--checkpoint', 'copies': '--copies'}")
+                        .sentBy(JobTransfers::submit)
                         .prints(columns)
-                        .example("'sort names | uniq' --time 10m"),
+                        .example("--input data --time 10m 'sort names >sorted'"),
                 new Command(
                                 "job show JOB [--wait DURATION]",
-                                "Show a job and its checkpoints",
+                                "Show a job, its checkpoints and its result",
                                 "GET ~/jobs/{JOB}?waitMillis={--wait}")
                         .prints(columns + "; place attempts ranks slots after token started ended"
-                                + "; checkpoints: checkpoint=name attempt bytes written copies=holders"),
+                                + "; checkpoints: checkpoint=name attempt bytes written copies=holders"
+                                + "; files: files=name bytes written copies=holders"),
                 new Command(
                                 "job wait JOB [--wait DURATION]",
                                 "Wait for a job, and fail unless it succeeds",
@@ -70,7 +89,16 @@ final class JobHandlers {
                         .succeedsIf("state", "SUCCEEDED"),
                 new Command("job output JOB", "Print a job's output", "GET ~/jobs/{JOB}/output")
                         .prints("= text|base64"),
-                new Command("job cancel JOB", "Cancel a job, and delete its checkpoints", "POST ~/jobs/{JOB}/cancel")
+                new Command(
+                                "job fetch JOB [DIRECTORY] [--checkpoint]",
+                                "Download a job's result, or else its last checkpoint, into a new directory, by default ./JOB",
+                                "GET ~/jobs/{JOB}")
+                        .sentBy(JobTransfers::fetch)
+                        .prints("job state files=name bytes directory"),
+                new Command(
+                                "job cancel JOB",
+                                "Cancel a job, and delete its files, even if it has finished",
+                                "POST ~/jobs/{JOB}/cancel")
                         .prints(columns));
     }
 
@@ -80,6 +108,14 @@ final class JobHandlers {
                 Route.of("POST", JOBS, JobHandlers::submit).fields(JobOrder.FIELDS),
                 Route.get(JOB, JobHandlers::show).query("waitMillis"),
                 Route.get(JOB + "/output", JobHandlers::output),
+                Route.get(JOB + "/archives/{sha256}", JobHandlers::archive).load(Route.Load.UPLOAD),
+                Route.get(
+                        INPUT,
+                        request ->
+                                ApiResponse.of(Map.of("limitBytes", new ClientScheduler(request).inputLimitBytes()))),
+                Route.of("POST", INPUT, JobHandlers::submitWithInput)
+                        .query("progress")
+                        .load(Route.Load.UPLOAD),
                 Route.of("POST", JOB + "/cancel", JobHandlers::cancel));
     }
 
@@ -118,10 +154,112 @@ final class JobHandlers {
         try {
             return ApiResponse.of(facts(answer(request, scheduler.submit(spec))));
         } catch (Problem e) {
-            String advice =
-                    "; to retry safely, repeat it with the id " + spec.id() + ": the job is submitted only once";
-            throw e.response().status() == Problem.UNKNOWN ? e.with("detail", e.getMessage() + advice) : e;
+            throw withAdvice(e, spec);
         }
+    }
+
+    private static Problem withAdvice(Problem problem, JobSpec spec) {
+        String advice = "; to retry safely, repeat it with the id " + spec.id() + ": the job is submitted only once";
+        return problem.response().status() == Problem.UNKNOWN
+                ? problem.with("detail", problem.getMessage() + advice)
+                : problem;
+    }
+
+    /** The body is a line with the job in JSON, and then a tar archive. */
+    private static ApiResponse submitWithInput(ApiRequest request) throws InterruptedException {
+        Scheduler scheduler = new ClientScheduler(request);
+        var unused = scheduler.inputLimitBytes();
+        return ProgressResponse.of(request, progress -> {
+            try {
+                InputStream body = request.caller().input();
+                try {
+                    return upload(request, scheduler, body, progress);
+                } finally {
+                    // A client reads no response before it has sent everything.
+                    body.transferTo(OutputStream.nullOutputStream());
+                }
+            } catch (IOException e) {
+                throw Problem.bad("no-body", "the request body is incomplete: " + e.getMessage());
+            }
+        });
+    }
+
+    private static Map<String, Object> upload(
+            ApiRequest request, Scheduler scheduler, InputStream body, Consumer<String> progress)
+            throws IOException, InterruptedException {
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        for (int next = body.read(); next != '\n'; next = body.read()) {
+            if (next < 0 || line.size() > MAX_SPEC_BYTES) {
+                throw Problem.bad("no-body", "the body must be a line with the job in JSON, followed by a tar archive");
+            }
+            line.write(next);
+        }
+        JobSpec spec = request.call(
+                () -> JobOrder.spec(new JsonFields("", Json.readObject(line.toByteArray()), List.of(JobOrder.FIELDS))));
+        request.caller().audit("job=" + spec.id());
+        try {
+            return facts(transfer(() -> request.call(() -> scheduler.submit(spec, body)), () -> progress.accept("")));
+        } catch (Problem e) {
+            throw withAdvice(e, spec);
+        }
+    }
+
+    /** Waits without a limit, because another thread uses the request's streams until then. */
+    private static <T> T transfer(Supplier<CompletableFuture<T>> start, Runnable heartbeat)
+            throws InterruptedException {
+        if (!TRANSFERS.tryAcquire()) {
+            throw busy();
+        }
+        try {
+            CompletableFuture<Supplier<T>> result = deferFailure(start.get());
+            while (!Blocking.await(result, HEARTBEAT.toNanos())) {
+                heartbeat.run();
+            }
+            return Blocking.join(result).get();
+        } finally {
+            TRANSFERS.release();
+        }
+    }
+
+    private static Problem busy() {
+        return new Problem(
+                        Problem.UNAVAILABLE, "busy", "this node is transferring the files of too many jobs: try again")
+                .later();
+    }
+
+    private static ApiResponse archive(ApiRequest request) throws InterruptedException {
+        ClientScheduler scheduler = new ClientScheduler(request);
+        scheduler.checkFetch();
+        String id = id(request);
+        Job.Archive archive = answer(request, scheduler.job(id)).orElseThrow(() -> none(id)).archives().stream()
+                .filter(each -> each.sha256().equals(request.variable("sha256")))
+                .findFirst()
+                .orElseThrow(() -> new Problem(
+                        Problem.NOT_FOUND,
+                        "no-archive",
+                        "job '" + id + "' has no such archive; a later one may have replaced it"));
+        if (archive.holders().isEmpty()) {
+            throw new Problem(
+                            Problem.UNAVAILABLE,
+                            "no-archive",
+                            "no running member has the " + archive.name() + " of job '" + id
+                                    + "': start the members that are missing")
+                    .later();
+        } else if (TRANSFERS.availablePermits() == 0) {
+            throw busy();
+        }
+        StreamedBody body = out -> {
+            try {
+                transfer(() -> scheduler.fetch(id, archive.sha256(), out), () -> {});
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            } catch (Problem e) {
+                // The client finds that the body is too short.
+                LOG.warn("job={} a download has failed: {}", id, e.getMessage());
+            }
+        };
+        return new ApiResponse(
+                Endpoint.OK, "application/x-tar", body, Map.of("Content-Length", String.valueOf(archive.bytes())));
     }
 
     private static ApiResponse show(ApiRequest request) throws InterruptedException {
@@ -208,8 +346,16 @@ final class JobHandlers {
             facts.put("copies", policy.copies());
             facts.put(
                     "checkpoints",
-                    job.checkpoints().stream().map(JobHandlers::facts).toList());
+                    job.archives(Job.Archive.Kind.CHECKPOINT).stream()
+                            .map(JobHandlers::facts)
+                            .toList());
         });
+        facts.put(
+                "files",
+                job.archives().stream()
+                        .filter(each -> each.kind() != Job.Archive.Kind.CHECKPOINT)
+                        .map(JobHandlers::facts)
+                        .toList());
         job.attempt().ifPresent(last -> {
             Map<String, Integer> slots = new LinkedHashMap<>();
             last.slots().forEach((member, count) -> slots.put(member.name(), count));
@@ -224,13 +370,14 @@ final class JobHandlers {
         return facts;
     }
 
-    private static Map<String, Object> facts(Job.Checkpoint checkpoint) {
+    private static Map<String, Object> facts(Job.Archive archive) {
         Map<String, Object> facts = new LinkedHashMap<>();
-        facts.put("name", checkpoint.name());
-        facts.put("attempt", checkpoint.attempt());
-        facts.put("bytes", checkpoint.bytes());
-        facts.put("written", checkpoint.written());
-        facts.put("holders", checkpoint.holders());
+        facts.put("name", archive.name());
+        facts.put("attempt", archive.attempt());
+        facts.put("bytes", archive.bytes());
+        facts.put("sha256", archive.sha256());
+        facts.put("written", archive.written());
+        facts.put("holders", archive.holders());
         return facts;
     }
 

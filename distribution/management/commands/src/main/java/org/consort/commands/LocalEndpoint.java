@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.consort.internal.Role;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,20 +32,18 @@ public record LocalEndpoint(NodeServices node, BooleanSupplier isDisconnected) i
     }
 
     @Override
-    public int send(Request request, Consumer<String> lines) throws IOException {
+    public int exchange(Request request, OutputStream out) throws IOException {
         byte[] body = request.body().orElse(new byte[0]);
-        return send(request, new ByteArrayInputStream(body), body.length, lines);
+        return exchange(request, request.upload().orElse(new ByteArrayInputStream(body)), body.length, out);
     }
 
     /** Executes a request whose body is still arriving. */
-    public int send(Request request, InputStream body, int bodyBytes, Consumer<String> lines) throws IOException {
+    public int exchange(Request request, InputStream body, int bodyBytes, OutputStream out) throws IOException {
         ApiResponse response = respond(new LocalCaller(request, body, isDisconnected), bodyBytes);
-        try (OutputStream out = Endpoint.splitLines(lines)) {
-            if (response.content() instanceof StreamedBody stream) {
-                stream.run(out);
-            } else {
-                out.write(Json.write(response.content()));
-            }
+        if (response.content() instanceof StreamedBody stream) {
+            stream.run(out);
+        } else {
+            out.write(Json.write(response.content()));
         }
         return response.status();
     }

@@ -36,7 +36,7 @@ public record Route(
         GROUP,
         /** The same, but operators need it most when other requests wait for a group that does not answer. There is always room for some. */
         OPERATOR,
-        /** The handler reads the body itself, after it has checked the client, and limits the number of its requests. */
+        /** The handler reads or writes a large body itself, after it has checked the client, and limits the number of its requests. */
         UPLOAD
     }
 

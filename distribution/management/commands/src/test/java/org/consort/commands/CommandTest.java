@@ -28,10 +28,10 @@ class CommandTest {
 
     private static String request(String line) {
         List<String> sent = new ArrayList<>();
-        Endpoint node = (request, lines) -> {
+        Endpoint node = (request, out) -> {
             sent.add(
                     0, request.target() + " " + new String(request.body().orElse(new byte[0]), StandardCharsets.UTF_8));
-            lines.accept("{\"groups\":[{\"name\":\"g\"}]}");
+            out.write("{\"groups\":[{\"name\":\"g\"}]}".getBytes(StandardCharsets.UTF_8));
             return Endpoint.OK;
         };
         new CommandRunner(
@@ -79,9 +79,8 @@ class CommandTest {
 
     @Test
     void the_options_of_a_job_reach_the_scheduler_in_its_units() {
-        String sent = request(
-                "job submit echo_$A --env A=1=2 --env B= --in /tmp --time 10m --cpu 1h --memory 64MiB --keep 1KiB"
-                        + " --member b --having role=worker --after x --after y --attempts 3 --ranks 4 --checkpoint r.*");
+        String sent = request("job submit echo_$A --env A=1=2 --env B= --time 10m --cpu 1h --memory 64MiB --keep 1KiB"
+                + " --member b --having role=worker --after x --after y --attempts 3 --ranks 4 --checkpoint r.*");
         JobSpec spec = JobOrder.spec(new JsonFields(
                 "", Json.readObject(sent.split(" ", 2)[1].getBytes(StandardCharsets.UTF_8)), List.of(JobOrder.FIELDS)));
 
@@ -92,7 +91,7 @@ class CommandTest {
                 new JobSpec(
                         spec.id(),
                         List.of("/bin/sh", "-c", "echo $A"),
-                        Optional.of("/tmp"),
+                        Optional.empty(),
                         Map.of("A", "1=2", "B", ""),
                         limits,
                         target,
@@ -101,6 +100,7 @@ class CommandTest {
                         4,
                         Optional.of(new CheckpointPolicy("r.*", 2))),
                 spec);
+        assertTrue(request("job submit true --in /tmp").contains("\"directory\":\"/tmp\""));
     }
 
     @ParameterizedTest

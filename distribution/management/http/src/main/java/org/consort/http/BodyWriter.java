@@ -55,7 +55,7 @@ final class BodyWriter implements WriteListener {
         response.setContentType(answer.type());
         response.setHeader("Cache-Control", "no-store");
         response.setHeader("X-Content-Type-Options", "nosniff");
-        answer.headers().forEach(response::setHeader);
         response.setContentLength(bodyBytes);
+        answer.headers().forEach(response::setHeader);
     }
 }

@@ -117,6 +117,9 @@ class AccessMatrixTest {
             OPERATE   POST ~/jobs {"command":["true"]}
             OPERATE   GET ~/jobs/{job}
             OPERATE   GET ~/jobs/{job}/output
+            OPERATE   GET ~/jobs/{job}/archives/{sha256}
+            OPERATE   GET ~/job-input
+            OPERATE   POST ~/job-input
             OPERATE   POST ~/jobs/{job}/cancel
             READ      GET ~/features
             READ      GET ~/features/{feature}

@@ -53,8 +53,8 @@ class ServiceLeaseTest {
     }
 
     private ServiceLease candidate(String name, String lease) throws IOException {
-        Endpoint link = (request, lines) -> {
-            int status = node.send(request, lines);
+        Endpoint link = (request, out) -> {
+            int status = node.exchange(request, out);
             if (--repliesUntilFault == 0) {
                 fault.strike();
             }

@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.consort.commands.CommandException;
 import org.consort.commands.Endpoint;
 
@@ -31,7 +30,7 @@ import org.consort.commands.Endpoint;
  * The client of a container's Unix-domain socket, which only the owner of the home can open.
  *
  * <p>The client sends a mode, a command and the user's working directory, each as modified UTF-8 with a length. What follows depends on the mode:
- * nothing ({@code run}), the standard input ({@code shell}), a line for each prompt ({@code lines}), or a body ({@code request}). The container
+ * nothing ({@code run}), the standard input ({@code shell}), a line for each prompt ({@code lines}), or a body ({@code request}), which may come in chunks. The container
  * answers in frames: a type (1 output, 2 error output, 3 end, 4 prompt, 5 completions), a length, and bytes. The four bytes of an end are the exit
  * code, or the status of a request. Those of a prompt are a question, or a single zero to ask for the next command. Completions are one a line.
  *
@@ -57,14 +56,21 @@ public record AdminSocket(Path home) implements Endpoint {
     }
 
     @Override
-    public int send(Request request, Consumer<String> lines) throws IOException {
+    public int exchange(Request request, OutputStream out) throws IOException {
         Duration timeout = request.timeout().orElse(Duration.ofSeconds(30));
         byte[] body = request.body().orElse(new byte[0]);
         try (Connection connection = new Connection(this)) {
             connection.limit(request.isStreamed() ? Optional.empty() : Optional.of(timeout.plus(GRACE)));
-            connection.begin("request", request.method() + " " + request.target() + " " + timeout + " " + body.length);
-            connection.sendAll(new ByteArrayInputStream(body));
-            return connection.receive(Endpoint.splitLines(lines), Optional.empty());
+            connection.begin(
+                    "request",
+                    request.method() + " " + request.target() + " " + timeout + " "
+                            + (request.upload().isPresent() ? -1 : body.length));
+            if (request.upload().isPresent()) {
+                connection.sendChunks(request.upload().get());
+            } else {
+                connection.sendAll(new ByteArrayInputStream(body));
+            }
+            return connection.receive(out, Optional.empty());
         }
     }
 
@@ -193,6 +199,21 @@ public record AdminSocket(Path home) implements Endpoint {
                 channel.shutdownOutput();
             } catch (IOException e) {
                 // The container has closed its end. The frames that it sent before have the reason.
+            }
+        }
+
+        /** Throws only if the input fails. */
+        void sendChunks(InputStream in) throws IOException {
+            byte[] chunk = new byte[Integer.BYTES + (64 << 10)];
+            for (int length = 1; length > 0; ) {
+                // The container says nothing meanwhile, and need not.
+                hasAnswered = true;
+                length = in.readNBytes(chunk, Integer.BYTES, chunk.length - Integer.BYTES);
+                try {
+                    write(ByteBuffer.wrap(chunk, 0, Integer.BYTES + length).putInt(0, length));
+                } catch (IOException hasRefused) {
+                    return;
+                }
             }
         }
 

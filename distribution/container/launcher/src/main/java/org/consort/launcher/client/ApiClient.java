@@ -1,5 +1,6 @@
 package org.consort.launcher.client;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.consort.commands.Endpoint;
 
 /**
@@ -23,6 +23,7 @@ public final class ApiClient implements Endpoint {
     private static final int MOST_PORT = 65_535;
     private static final int CONNECT_MILLIS = 5_000;
 
+    private static final int CHUNK_BYTES = 64 << 10;
     private static final String DEFAULT_PORT = ":7880";
 
     private final String root;
@@ -78,7 +79,7 @@ public final class ApiClient implements Endpoint {
     }
 
     @Override
-    public int send(Request request, Consumer<String> lines) throws IOException {
+    public int exchange(Request request, OutputStream out) throws IOException {
         URI address = URI.create(root + request.target());
         if (address.getAuthority() == null || address.getAuthority().startsWith(":")) {
             throw new IOException("the address has no host: use HOST:PORT");
@@ -95,30 +96,43 @@ public final class ApiClient implements Endpoint {
         Duration timeout = request.isStreamed()
                 ? Duration.ofMinutes(10)
                 : request.timeout().orElse(Duration.ofMinutes(1));
-        byte[] body = request.body().orElse(new byte[0]);
         connection.setRequestMethod(request.method());
         connection.setConnectTimeout(CONNECT_MILLIS);
         connection.setReadTimeout((int) Math.min(Integer.MAX_VALUE, timeout.toMillis() + 1));
         connection.setInstanceFollowRedirects(false);
         token.ifPresent(shown -> connection.setRequestProperty("Authorization", "Bearer " + shown));
         if (!request.method().equals("GET")) {
-            connection.setDoOutput(true);
-            connection.setRequestProperty("Content-Type", "application/octet-stream");
-            // Unless a length is set, even 0, the JDK repeats a request that gets no response.
-            connection.setFixedLengthStreamingMode(body.length);
-            try (OutputStream out = connection.getOutputStream()) {
-                out.write(body);
-            }
+            sendBody(request, connection);
         }
         int status = connection.getResponseCode();
         try (InputStream in = status < HttpURLConnection.HTTP_BAD_REQUEST
-                        ? connection.getInputStream()
-                        : connection.getErrorStream();
-                OutputStream out = Endpoint.splitLines(lines)) {
+                ? connection.getInputStream()
+                : connection.getErrorStream()) {
             if (in != null) {
                 in.transferTo(out);
             }
         }
         return status;
+    }
+
+    private static void sendBody(Request request, HttpURLConnection connection) throws IOException {
+        byte[] body = request.body().orElse(new byte[0]);
+        connection.setDoOutput(true);
+        connection.setRequestProperty("Content-Type", "application/octet-stream");
+        // Unless one of these is set, even to 0, the JDK repeats a request that gets no response.
+        if (request.upload().isPresent()) {
+            connection.setChunkedStreamingMode(CHUNK_BYTES);
+        } else {
+            connection.setFixedLengthStreamingMode(body.length);
+        }
+        OutputStream out = connection.getOutputStream();
+        try {
+            request.upload().orElse(new ByteArrayInputStream(body)).transferTo(out);
+        } catch (IOException e) {
+            // Closing the stream would tell the node that the body is complete.
+            connection.disconnect();
+            throw e;
+        }
+        out.close();
     }
 }

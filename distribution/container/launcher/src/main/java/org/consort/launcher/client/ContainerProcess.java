@@ -19,10 +19,11 @@ public final class ContainerProcess {
     /**
      * The JVM compiles later than by default, and optimises much later: this shortens a start by a third, and delays the compilation of hot code by
      * a second. It also inlines less, because it would compile the same code again for each layer of the stack.
-     * Other members wait for one that collects garbage, so the pauses have to be short.
+     * Other members wait for one that collects garbage, so the pauses have to be short. The socket for {@code jcmd} must exist before the first job
+     * starts, or it could not be hidden from that job.
      */
     private static final String JVM_OPTIONS = """
-        -Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off -XX:MaxGCPauseMillis=50
+        -Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off -XX:MaxGCPauseMillis=50 -XX:+StartAttachListener
         -XX:CompileThresholdScaling=6 -XX:Tier4InvocationThreshold=10000 -XX:Tier4MinInvocationThreshold=2500
         -XX:Tier4CompileThreshold=20000 -XX:Tier4BackEdgeThreshold=200000 -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000""";
 

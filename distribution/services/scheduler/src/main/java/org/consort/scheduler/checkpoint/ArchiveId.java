@@ -7,17 +7,17 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
 
 /**
- * Identifies the archive of a checkpoint. It is also the name of the file, so a member can verify its copy without any other information.
+ * Identifies an archive of a job's directory. It is also the name of the file, so a member can verify its copy without any other information.
  *
  * @param job the id of the job
- * @param token of the attempt that wrote it
- * @param sequence rises with each checkpoint of the job
+ * @param token of the attempt that wrote it, or the revision at which the upload of an input was announced
+ * @param sequence 0 for the input, and rises with each later archive
  * @param sha256 of the archive, in hexadecimal
  */
 public record ArchiveId(String job, long token, long sequence, String sha256) {
 
     private static final Pattern NAME =
-            Pattern.compile("([A-Za-z0-9._-]{1,64})\\.([0-9]{1,18})\\.([0-9]{1,18})\\.([0-9a-f]{64})\\.zip");
+            Pattern.compile("([A-Za-z0-9._-]{1,64})\\.([0-9]{1,18})\\.([0-9]{1,18})\\.([0-9a-f]{64})\\.tar");
 
     /** Reads a file name. Throws {@link MalformedException} unless it is that of an archive. */
     public static ArchiveId read(ByteReader in) {
@@ -33,6 +33,6 @@ public record ArchiveId(String job, long token, long sequence, String sha256) {
     }
 
     public String fileName() {
-        return job + "." + token + "." + sequence + "." + sha256 + ".zip";
+        return job + "." + token + "." + sequence + "." + sha256 + ".tar";
     }
 }

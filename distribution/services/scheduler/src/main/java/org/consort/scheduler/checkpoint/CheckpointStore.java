@@ -1,6 +1,9 @@
 package org.consort.scheduler.checkpoint;
 
+import java.io.DataInputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -10,35 +13,98 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Function;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import org.consort.internal.Digests;
 import org.consort.internal.FileTrees;
+import org.consort.internal.Tar;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The checkpoints on this member's disk, each in one archive. An archive gets its name only when it is complete and synced. Thread-safe. */
+/** The archives on this member's disk. An archive gets its name only when it is complete and synced. Thread-safe. */
 public final class CheckpointStore {
+
+    /** The message if there is no space. */
+    public static final String FULL = "the disk is full: free some space, or lower disk.reserve.bytes";
 
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointStore.class);
     private static final String PARTIAL = ".partial";
+    private static final int END_BYTES = 1024;
 
     private final Path directory;
     private volatile long reserveBytes;
 
     /** Writes the bytes of an archive. */
-    interface Content {
+    public interface Content {
         void writeTo(OutputStream out) throws IOException, InterruptedException;
+    }
+
+    /** An archive without a name. Closing deletes it, unless it has got one. Not thread-safe. */
+    public final class Draft implements AutoCloseable {
+
+        private final Path file;
+        private @Nullable String sha256;
+
+        private Draft(Path file) {
+            this.file = file;
+        }
+
+        public long bytes() throws IOException {
+            return Files.size(file);
+        }
+
+        public String sha256() throws IOException {
+            if (sha256 == null) {
+                sha256 = digest(file);
+            }
+            return sha256;
+        }
+
+        /** Throws unless the archive can be unpacked, has no foreign files, and is still within the limit then. */
+        public void validate(long limitBytes) throws IOException, InterruptedException {
+            // Without its end, tar would accept the first files of an archive.
+            if (bytes() < END_BYTES
+                    || !Arrays.equals(new byte[END_BYTES], read(file, bytes() - END_BYTES, END_BYTES))) {
+                throw new IOException("it is not a complete, uncompressed tar archive");
+            }
+            requireSpace(bytes());
+            JobDirectory trial = new JobDirectory(file.resolveSibling("trial-" + file.getFileName()));
+            try {
+                trial.restore(out -> Files.copy(file, out));
+                // Holes and hard links take no space in an archive.
+                if (Tar.inspect(trial.path()).checkedBytes() / 2 > Math.max(limitBytes, bytes() * 2)) {
+                    throw new IOException("its files are far larger than the archive, and than the limit");
+                }
+            } finally {
+                JobDirectory.remove(trial.path());
+            }
+        }
+
+        /** Syncs it, and adds it to the store. */
+        public void save(ArchiveId id) throws IOException {
+            sync(file);
+            Files.move(file, path(id), StandardCopyOption.ATOMIC_MOVE);
+            sync(directory);
+            sync(directory.resolve(".."));
+        }
+
+        @Override
+        public void close() throws IOException {
+            Files.deleteIfExists(file);
+        }
     }
 
     /** Deletes the incomplete archives of an earlier process. */
     public CheckpointStore(Path directory) throws IOException {
-        this.directory = directory;
+        this.directory = Files.createDirectories(directory);
         for (Path file : FileTrees.list(directory)) {
             if (file.toString().endsWith(PARTIAL)) {
-                Files.deleteIfExists(file);
+                JobDirectory.remove(file);
             }
         }
     }
@@ -48,50 +114,66 @@ public final class CheckpointStore {
         reserveBytes = bytes;
     }
 
-    /** Stores a file or directory, under the id that the function returns for its digest. */
-    public ArchiveId pack(Path checkpoint, Function<String, ArchiveId> id) throws IOException, InterruptedException {
-        return write(Files.size(checkpoint), out -> CheckpointFiles.pack(checkpoint, out), id.andThen(Optional::of))
-                .orElseThrow();
+    /** How much may be written to the file system of a directory; negative if the reserve is in use. */
+    public long freeBytes(Path where) {
+        return where.toFile().getUsableSpace() - reserveBytes;
     }
 
-    /** Stores a copy. Returns false, and keeps nothing, if its digest is wrong. */
-    boolean add(ArchiveId id, long bytes, Content content) throws IOException, InterruptedException {
-        return write(bytes, content, sha256 -> sha256.equals(id.sha256()) ? Optional.of(id) : Optional.empty())
-                .isPresent();
+    /** How much may still be stored. */
+    public long freeBytes() {
+        return freeBytes(directory);
     }
 
-    private Optional<ArchiveId> write(long leastBytes, Content content, Function<String, Optional<ArchiveId>> naming)
-            throws IOException, InterruptedException {
-        Files.createDirectories(directory);
-        requireSpace(leastBytes);
-        Path partial = Files.createTempFile(directory, "", PARTIAL);
-        try {
-            MessageDigest digest = Digests.sha256();
-            try (OutputStream out = new DigestOutputStream(Files.newOutputStream(partial), digest) {
-                @Override
-                public void write(byte[] bytes, int offset, int length) throws IOException {
-                    requireSpace(length);
-                    super.write(bytes, offset, length);
-                }
-            }) {
-                content.writeTo(out);
+    /** Packs a directory, and gives up as soon as the condition no longer holds. The copy is neither digested nor synced yet, so this is fast. */
+    public Draft pack(JobDirectory source, BooleanSupplier isWanted) throws IOException, InterruptedException {
+        return draft(Tar.inspect(source.path()).checkedBytes(), bytes -> isWanted.getAsBoolean(), out -> {
+            try (InputStream in = Tar.pack(source.path())) {
+                Tar.copy(in, out);
             }
-            Optional<ArchiveId> id = naming.apply(HexFormat.of().formatHex(digest.digest()));
-            if (id.isPresent()) {
-                sync(partial);
-                Files.move(partial, path(id.get()), StandardCopyOption.ATOMIC_MOVE);
-                sync(directory);
-                sync(directory.resolve(".."));
-            }
-            return id;
-        } finally {
-            Files.deleteIfExists(partial);
+        });
+    }
+
+    /** Stores a copy. Keeps nothing if the content throws. */
+    void add(ArchiveId id, long bytes, Content verified) throws IOException, InterruptedException {
+        try (Draft draft = draft(bytes, written -> true, verified)) {
+            draft.save(id);
         }
     }
 
+    /**
+     * Writes a file.
+     *
+     * @param mayGrow is asked about each new size. If it refuses, this throws {@link CancellationException}
+     */
+    public Draft draft(long leastBytes, LongPredicate mayGrow, Content content)
+            throws IOException, InterruptedException {
+        Files.createDirectories(directory);
+        requireSpace(leastBytes);
+        Draft draft = new Draft(Files.createTempFile(directory, "", PARTIAL));
+        try (OutputStream out = new FilterOutputStream(Files.newOutputStream(draft.file)) {
+            private long written;
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                written += length;
+                if (!mayGrow.test(written)) {
+                    throw new CancellationException();
+                }
+                requireSpace(length);
+                out.write(bytes, offset, length);
+            }
+        }) {
+            content.writeTo(out);
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            draft.close();
+            throw e;
+        }
+        return draft;
+    }
+
     private void requireSpace(long bytes) throws IOException {
-        if (directory.toFile().getUsableSpace() - reserveBytes < bytes) {
-            throw new IOException("the disk is full: free some space, or lower disk.reserve.bytes");
+        if (freeBytes() < bytes) {
+            throw new IOException(FULL);
         }
     }
 
@@ -101,37 +183,39 @@ public final class CheckpointStore {
         }
     }
 
+    private static String digest(Path file) throws IOException {
+        MessageDigest digest = Digests.sha256();
+        try (InputStream in = Files.newInputStream(file)) {
+            Tar.copy(in, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+        }
+        return HexFormat.of().formatHex(digest.digest());
+    }
+
     /** Whether this member has an intact copy. Deletes a damaged one. */
     boolean verify(ArchiveId id) throws IOException {
-        MessageDigest digest = Digests.sha256();
-        try (OutputStream out = new DigestOutputStream(OutputStream.nullOutputStream(), digest)) {
-            Files.copy(path(id), out);
+        try {
+            if (digest(path(id)).equals(id.sha256())) {
+                return true;
+            }
         } catch (NoSuchFileException e) {
             return false;
         }
-        boolean isIntact = HexFormat.of().formatHex(digest.digest()).equals(id.sha256());
-        if (!isIntact) {
-            LOG.warn("job={} the checkpoint {} is damaged, and is deleted: check this disk", id.job(), path(id));
-            delete(id);
-        }
-        return isIntact;
+        LOG.warn("job={} the archive {} is damaged, and is deleted: check this disk", id.job(), path(id));
+        delete(id);
+        return false;
     }
 
     /** Returns fewer bytes only at the end of the file. */
     byte[] read(ArchiveId id, long offset, int length) throws IOException {
-        try (FileChannel file = FileChannel.open(path(id))) {
-            return Channels.newInputStream(file.position(offset)).readNBytes(length);
+        return read(path(id), offset, length);
+    }
+
+    private static byte[] read(Path archive, long offset, int length) throws IOException {
+        try (FileChannel file = FileChannel.open(archive)) {
+            byte[] bytes = new byte[(int) Math.max(0, Math.min(length, file.size() - offset))];
+            new DataInputStream(Channels.newInputStream(file.position(offset))).readFully(bytes);
+            return bytes;
         }
-    }
-
-    /** See {@link FileTrees#unpack}. */
-    public Path unpack(ArchiveId id, Path target) throws IOException {
-        requireSpace(size(id));
-        return CheckpointFiles.unpack(path(id), target);
-    }
-
-    public long size(ArchiveId id) throws IOException {
-        return Files.size(path(id));
     }
 
     public boolean contains(ArchiveId id) {
@@ -153,9 +237,7 @@ public final class CheckpointStore {
         Path target = Files.createDirectories(directory.resolve("orphaned")).resolve(id.fileName());
         Files.move(path(id), target, StandardCopyOption.ATOMIC_MOVE);
         LOG.warn(
-                "job={} the group has no record of the checkpoint {}: use it as the input of a new job, or delete it",
-                id.job(),
-                target);
+                "job={} the group has no record of the archive {}: unpack it with tar, or delete it", id.job(), target);
     }
 
     private Path path(ArchiveId id) {

@@ -3,8 +3,11 @@ package org.consort.scheduler.checkpoint;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -22,8 +25,10 @@ import org.consort.Group;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.Messenger;
+import org.consort.Outcome;
 import org.consort.Registration;
 import org.consort.internal.Daemons;
+import org.consort.internal.Digests;
 import org.consort.spi.Blocking;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
@@ -68,50 +73,74 @@ public final class CheckpointTransfer implements AutoCloseable {
                 0, threads, 1, TimeUnit.MINUTES, queue, task -> Daemons.create(task, "consort-checkpoint-transfer"));
     }
 
-    /** Returns when a member has a verified copy of this member's archive on its disk. */
-    public void copyTo(Member member, ArchiveId id, long bytes) throws IOException, InterruptedException {
-        await(messenger
-                .to(member)
-                .ask(request(Request.COPY, id, bytes), TIMEOUT.plusSeconds(bytes / SLOWEST_BYTES_PER_SECOND)));
+    /** Returns true when a member has a verified copy of this member's archive on its disk, or false if it has no scheduler. */
+    public boolean copyTo(Member member, ArchiveId id, long bytes) throws IOException, InterruptedException {
+        CompletableFuture<ByteBuffer> copied =
+                messenger.to(member).ask(request(Request.COPY, id, bytes), timeout(bytes));
+        if (await(Outcome.of(copied)) instanceof Outcome.NotExecuted<?> refusal
+                && refusal.reason() == Outcome.Reason.NO_SUCH_TARGET) {
+            return false;
+        }
+        await(copied);
+        return true;
     }
 
-    /** Returns when this member has a verified copy: its own, or that of the first holder whose copy is intact. */
-    public void fetch(ArchiveId id, long bytes, List<MemberId> holders) throws IOException, InterruptedException {
-        IOException failure = new IOException("no member has an intact copy");
-        try {
-            if (store.verify(id)) {
-                return;
-            }
-        } catch (IOException unreadable) {
-            failure = unreadable;
-        }
-        for (MemberId holder : holders) {
-            try {
-                if (store.add(id, bytes, out -> pull(holder, id, bytes, out))) {
-                    return;
-                }
-                // Only the holder can tell whether its disk is at fault. If this message is lost, the next fetch
-                // repeats it.
-                var unused = messenger.to(holder).ask(request(Request.VERIFY, id, 0), TIMEOUT);
-                failure = new IOException("the copy from " + holder.name() + " is damaged");
-            } catch (IOException e) {
-                failure = e;
-            }
-        }
-        throw failure;
-    }
-
-    private void pull(MemberId holder, ArchiveId id, long bytes, OutputStream out)
+    /**
+     * Writes an archive from the disks of its holders, which may include this member. If one fails, the next continues. The last bytes are written
+     * only if the digest is right. If it is not, the holders that were used have deleted their damaged copies, so another try may succeed.
+     */
+    public void read(ArchiveId id, long bytes, List<MemberId> holders, OutputStream out)
             throws IOException, InterruptedException {
+        Deque<MemberId> unused = new ArrayDeque<>(holders);
         Queue<CompletableFuture<ByteBuffer>> window = new ArrayDeque<>();
-        long offset = 0;
-        while (offset < bytes || !window.isEmpty()) {
-            if (offset < bytes && window.size() < WINDOW_CHUNKS) {
-                window.add(messenger.to(holder).ask(request(Request.READ, id, offset), TIMEOUT));
-                offset += CHUNK_BYTES;
-            } else {
-                out.write(ByteReader.of(await(window.remove())).getRest(CHUNK_BYTES));
+        MessageDigest digest = Digests.sha256();
+        String failure = "no running member has a copy";
+        for (long offset = 0; offset < bytes; ) {
+            MemberId holder = unused.peek();
+            if (holder == null) {
+                throw new IOException(failure);
             }
+            while (window.size() < WINDOW_CHUNKS && offset + (long) window.size() * CHUNK_BYTES < bytes) {
+                window.add(ask(holder, Request.READ, id, offset + (long) window.size() * CHUNK_BYTES));
+            }
+            byte[] chunk = new byte[(int) Math.min(CHUNK_BYTES, bytes - offset)];
+            try {
+                ByteBuffer reply = await(window.remove());
+                // The digest shows if the copy is too short.
+                reply.get(chunk, 0, Math.min(chunk.length, reply.remaining()));
+            } catch (IOException e) {
+                failure = unused.remove().name() + ": " + e.getMessage();
+                window.clear();
+                continue;
+            }
+            digest.update(chunk);
+            offset += chunk.length;
+            if (offset == bytes && !HexFormat.of().formatHex(digest.digest()).equals(id.sha256())) {
+                throw damaged(id, bytes, holders.subList(0, holders.indexOf(holder) + 1));
+            }
+            out.write(chunk);
+        }
+    }
+
+    /** Only a holder can tell whether its disk is at fault. */
+    private IOException damaged(ArchiveId id, long bytes, List<MemberId> used) throws InterruptedException {
+        for (MemberId holder : used) {
+            Blocking.await(messenger.to(holder).ask(request(Request.VERIFY, id, 0), timeout(bytes)), Long.MAX_VALUE);
+        }
+        return new IOException("the copy from " + used.get(used.size() - 1).name() + " is damaged");
+    }
+
+    private CompletableFuture<ByteBuffer> ask(MemberId holder, Request type, ArchiveId id, long number) {
+        return messenger.to(holder).ask(request(type, id, number), TIMEOUT);
+    }
+
+    private static Duration timeout(long bytes) {
+        return TIMEOUT.plusSeconds(bytes / SLOWEST_BYTES_PER_SECOND);
+    }
+
+    private void copyFrom(MemberId holder, ArchiveId id, long bytes) throws IOException, InterruptedException {
+        if (!store.verify(id)) {
+            store.add(id, bytes, out -> read(id, bytes, List.of(holder), out));
         }
     }
 
@@ -145,7 +174,7 @@ public final class CheckpointTransfer implements AutoCloseable {
         } catch (MalformedException e) {
             message.reject(e.getMessage());
         } catch (RejectedExecutionException e) {
-            message.reject("too many checkpoints are being copied");
+            message.reject("too many archives are being copied");
         }
     }
 
@@ -154,12 +183,12 @@ public final class CheckpointTransfer implements AutoCloseable {
             byte[] reply = {};
             switch (type) {
                 case READ -> reply = store.read(id, number, CHUNK_BYTES);
-                case COPY -> fetch(id, number, List.of(message.sender()));
+                case COPY -> copyFrom(message.sender(), id, number);
                 case VERIFY -> store.verify(id);
             }
             message.reply(ByteBuffer.wrap(reply));
         } catch (IOException e) {
-            message.reject(CheckpointFiles.explain(e));
+            message.reject(JobDirectory.explain(e));
         } catch (MalformedException e) {
             message.reject(e.getMessage());
         } catch (InterruptedException e) {

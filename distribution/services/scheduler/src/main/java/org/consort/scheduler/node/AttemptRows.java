@@ -2,7 +2,9 @@ package org.consort.scheduler.node;
 
 import static org.consort.scheduler.node.JobTable.SUBMISSIONS;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import org.consort.MemberId;
 import org.consort.View;
 import org.consort.database.Database;
 import org.consort.database.Key;
@@ -10,16 +12,21 @@ import org.consort.database.Row;
 import org.consort.database.Transaction;
 import org.consort.database.TransactionContext;
 import org.consort.scheduler.Job;
+import org.consort.scheduler.node.CheckpointRow.Manifest;
 
 /**
- * Records who has started a job. Any member can rewrite the job's own row, but none can forge the writer, version or revisions of a row.
+ * Records who has started a job, and who has written its files. Any member can rewrite the job's own row, but none can forge the writer, version or
+ * revisions of a row.
  *
- * <p>Each attempt has an empty row. The submission creates the first. A member that starts an attempt writes its row a second time, and creates
- * the next one in the same entry. Any other write breaks this chain, and the job does not start again.
+ * <p>Each start has an empty row. The submission creates the first. A member that starts the job writes that row a second time, and creates the next
+ * one in the same entry. Any other write breaks this chain, and the job does not start again.
  */
 final class AttemptRows {
 
     private static final byte[] EMPTY = {};
+
+    /** The value of a row that ends a start which has used no attempt. */
+    private static final byte[] RETURNED = {1};
 
     private final Database database;
 
@@ -33,38 +40,85 @@ final class AttemptRows {
 
     /** Adds the writes for a transition of a job that may start again. */
     void record(Transaction.Builder transition, VersionedJob was, Job next) {
-        int number = JobLifecycle.starts(next);
-        Key attempt = key(next.id(), number);
+        int starts = starts(next.id());
         if (next.state() == Job.State.RUNNING) {
-            transition.put(SUBMISSIONS, attempt, EMPTY).put(SUBMISSIONS, key(next.id(), number + 1), EMPTY);
-        } else if (row(attempt)
+            transition
+                    .put(SUBMISSIONS, key(next.id(), starts + 1), EMPTY)
+                    .put(SUBMISSIONS, key(next.id(), starts + 2), EMPTY);
+        } else if (row(key(next.id(), starts))
                 .filter(start -> start.revision() == was.revision())
                 .isPresent()) {
-            transition.put(SUBMISSIONS, stopped(attempt), EMPTY);
+            boolean isReturned = next.attempt().filter(Job.Attempt::returned).isPresent();
+            transition.put(SUBMISSIONS, stopped(key(next.id(), starts)), isReturned ? RETURNED : EMPTY);
         }
     }
 
-    /** Whether a job has an attempt left, and the members of all earlier ones have left the group or stopped them. */
+    private int starts(String id) {
+        int starts = 0;
+        while (row(key(id, starts + 2)).isPresent()) {
+            starts++;
+        }
+        return starts;
+    }
+
+    /** Whether a job has an attempt left, and the members of all earlier starts have left the group or stopped them. */
     boolean allowStart(Job job, View view) {
         long previous = row(Key.of(job.id())).map(Row::revision).orElse(0L);
-        int starts = JobLifecycle.starts(job);
+        int starts = starts(job.id());
+        int used = 0;
         for (int number = 1; number <= starts; number++) {
             Row start = row(key(job.id(), number)).orElse(null);
-            if (start == null || start.createRevision() != previous || start.version() != 2 || !isOver(start, view)) {
+            if (start == null || start.createRevision() != previous || start.version() != 2) {
                 return false;
             }
+            MemberId starter = start.writer().orElseThrow();
+            Optional<Row> stop = row(stopped(start.key()))
+                    .filter(row -> row.revision() > start.revision()
+                            && row.writer().map(MemberId::name).equals(Optional.of(starter.name())));
+            if (stop.isEmpty() && !JobLifecycle.hasLeft(starter, start.revision() - database.tokenBase(), view)) {
+                return false;
+            }
+            used += stop.filter(row -> row.value().hasRemaining()).isPresent() ? 0 : 1;
             previous = start.revision();
         }
         return JobLifecycle.mayStartAgain(job)
-                && row(key(job.id(), starts + 1)).map(Row::revision).equals(Optional.of(previous));
+                && used < job.spec().attempts()
+                && row(key(job.id(), starts + 1))
+                        .filter(next -> next.version() == 1)
+                        .map(Row::revision)
+                        .equals(Optional.of(previous));
     }
 
-    private boolean isOver(Row start, View view) {
-        return JobLifecycle.hasLeft(start.writer().orElseThrow(), start.revision() - database.tokenBase(), view)
-                || row(stopped(start.key()))
-                        .filter(stop -> stop.revision() > start.revision()
-                                && stop.writer().equals(start.writer()))
-                        .isPresent();
+    /** The key of the row whose writer has made an archive. Its value is the archive's digest. */
+    static Key voucher(Manifest archive) {
+        return archive.kind() == Job.Archive.Kind.INPUT
+                ? inputVoucher(archive.archive().job())
+                : Key.of(prefix(archive.archive().job()) + "checkpoint/"
+                        + archive.archive().sequence());
+    }
+
+    static Key inputVoucher(String id) {
+        return Key.of(prefix(id) + "input");
+    }
+
+    static void vouch(TransactionContext session, Manifest archive) {
+        session.put(SUBMISSIONS, voucher(archive), digest(archive));
+    }
+
+    static byte[] digest(Manifest archive) {
+        return archive.archive().sha256().getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /** Who has made exactly this archive, as the log records it. */
+    Optional<MemberId> author(Manifest archive) {
+        return row(voucher(archive))
+                .filter(row -> row.text().equals(archive.archive().sha256()))
+                .flatMap(Row::writer);
+    }
+
+    /** The key of a row that exists while a job's input is being copied. Its revision is the token of that archive. */
+    static Key upload(String id) {
+        return Key.of(prefix(id) + "upload");
     }
 
     private Optional<Row> row(Key key) {
@@ -80,7 +134,7 @@ final class AttemptRows {
         return Key.of(prefix(id) + number);
     }
 
-    private static Key stopped(Key attempt) {
-        return Key.of(attempt + "/stopped");
+    private static Key stopped(Key start) {
+        return Key.of(start + "/stopped");
     }
 }

@@ -1,15 +1,19 @@
 package org.consort.scheduler.node;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,6 +22,8 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.internal.Daemons;
 import org.consort.scheduler.CheckpointPolicy;
+import org.consort.scheduler.Job;
+import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.checkpoint.ArchiveId;
 import org.consort.scheduler.checkpoint.CheckpointStore;
 import org.consort.scheduler.checkpoint.CheckpointTransfer;
@@ -26,13 +32,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps enough copies of each checkpoint. On its own thread, it regularly compares this member's disk with the table: it deletes obsolete archives,
+ * Keeps enough copies of each archive. On its own thread, it regularly compares this member's disk with the table: it deletes obsolete archives,
  * corrects the lists of holders, and replaces lost copies. Thread-safe.
  */
 final class CheckpointReplicator implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointReplicator.class);
     private static final long PERIOD_MILLIS = 500;
+    private static final long MAX_PERIOD_MILLIS = 30_000;
+    private static final int PAUSE_FACTOR = 10;
 
     private final Group group;
     private final JobTable table;
@@ -43,6 +51,7 @@ final class CheckpointReplicator implements AutoCloseable {
     // What has failed in this round and in the one before, so that a lasting failure is logged only once.
     private Set<String> failing = new HashSet<>();
     private Set<String> failedBefore = Set.of();
+    private long copyingNanos;
 
     private interface Check {
         void run() throws IOException, InterruptedException;
@@ -53,56 +62,95 @@ final class CheckpointReplicator implements AutoCloseable {
         this.table = table;
         this.store = store;
         this.transfer = new CheckpointTransfer(group, store);
-        this.thread = Executors.newSingleThreadScheduledExecutor(
-                task -> Daemons.create(task, "consort-" + group.name() + "-checkpoints"));
-        var unused = thread.scheduleWithFixedDelay(
-                () -> check("all jobs", this::checkAll), 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+        this.thread = new ScheduledThreadPoolExecutor(
+                1,
+                task -> Daemons.create(task, "consort-" + group.name() + "-checkpoints"),
+                new ThreadPoolExecutor.DiscardPolicy());
+        thread.execute(this::round);
+    }
+
+    /** With thousands of results, a round takes long, and so rounds are further apart. */
+    private void round() {
+        long beganNanos = System.nanoTime();
+        check("all jobs", this::checkAll);
+        long pauseMillis = PAUSE_FACTOR * TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos - copyingNanos);
+        copyingNanos = 0;
+        var unused = thread.schedule(
+                this::round, Math.min(MAX_PERIOD_MILLIS, Math.max(PERIOD_MILLIS, pauseMillis)), TimeUnit.MILLISECONDS);
     }
 
     CheckpointStore store() {
         return store;
     }
 
-    /** The members that have a scheduler, and so can hold checkpoints. */
+    /** The members that have a scheduler, and so can hold archives. */
     List<Member> members() {
         return table.offers().in(group.view()).members();
     }
 
-    /** Returns when this member has a verified copy. */
-    void fetch(Manifest checkpoint) throws IOException, InterruptedException {
-        List<MemberId> others = checkpoint.holdersAmong(members()).stream()
+    /** Writes an archive from this member's copy, or from those of others. See {@link CheckpointTransfer#read}. */
+    void read(Manifest archive, OutputStream out) throws IOException, InterruptedException {
+        List<MemberId> holders = archive.holdersAmong(group.view().members()).stream()
                 .map(Member::id)
-                .filter(holder -> !holder.equals(group.self()))
+                .sorted(Comparator.comparing(holder -> !holder.equals(group.self())))
                 .toList();
-        transfer.fetch(checkpoint.archive(), checkpoint.bytes(), others);
+        transfer.read(archive.archive(), archive.bytes(), holders, out);
     }
 
     /**
-     * Copies an archive of this member until enough members have it, and returns their names.
+     * The result of {@link #replicate}.
      *
-     * @throws IOException if too few members accept it
+     * @param archive with its holders
+     * @param failures why members that have a scheduler got no copy; empty if all that were needed did
      */
-    List<String> replicate(Manifest checkpoint, int copies) throws IOException, InterruptedException {
-        List<Member> candidates = new ArrayList<>(members());
-        List<Member> holders = new ArrayList<>(checkpoint.holdersAmong(candidates));
+    record Copies(Manifest archive, int wanted, String failures) {
+
+        /** Throws unless there are as many as wanted. */
+        Manifest all() throws IOException {
+            if (archive.holders().size() < wanted) {
+                throw new IOException("it has " + archive.holders().size() + " of " + wanted + " copies ("
+                        + (failures.isEmpty() ? "too few members have a scheduler" : failures) + ")");
+            }
+            return archive;
+        }
+
+        /** The same, but fewer are enough if no other member has a scheduler. */
+        Manifest allPossible() throws IOException {
+            return failures.isEmpty() ? archive : all();
+        }
+    }
+
+    /** How many members keep the archives of a job. */
+    static int copies(JobSpec spec) {
+        return spec.checkpoint().map(CheckpointPolicy::copies).orElse(CheckpointPolicy.DEFAULT_COPIES);
+    }
+
+    /** Copies an archive of this member until enough members have it, or all were tried. */
+    Copies replicate(Manifest archive, int copies) throws InterruptedException {
+        // Not only those with an offer, because a new scheduler may not have made one yet.
+        List<Member> candidates = new ArrayList<>(group.view().members());
+        List<Member> holders = new ArrayList<>(archive.holdersAmong(members()));
+        candidates.stream()
+                .filter(member -> member.name().equals(group.self().name()) && !holders.contains(member))
+                .forEach(holders::add);
         candidates.removeAll(holders);
         // Each job has its own order, which spreads the load.
-        Collections.shuffle(candidates, new Random(checkpoint.archive().job().hashCode()));
-        StringJoiner failures = new StringJoiner("; ").setEmptyValue("too few members have a scheduler");
-        while (holders.size() < copies) {
-            if (candidates.isEmpty()) {
-                throw new IOException("it has " + holders.size() + " of " + copies + " copies (" + failures + ")");
-            }
+        Collections.shuffle(candidates, new Random(archive.archive().job().hashCode()));
+        StringJoiner failures = new StringJoiner("; ");
+        while (holders.size() < copies && !candidates.isEmpty()) {
             Member next = preferOtherHost(candidates, holders);
             candidates.remove(next);
             try {
-                transfer.copyTo(next, checkpoint.archive(), checkpoint.bytes());
-                holders.add(next);
+                if (transfer.copyTo(next, archive.archive(), archive.bytes())) {
+                    holders.add(next);
+                }
             } catch (IOException e) {
                 failures.add(next.name() + ": " + e.getMessage());
             }
         }
-        return holders.stream().map(Member::name).toList();
+        Stream<String> names = Stream.concat(
+                holders.stream().map(Member::name), Stream.of(group.self().name()));
+        return new Copies(archive.heldBy(names), copies, failures.toString());
     }
 
     static Member preferOtherHost(List<Member> candidates, List<Member> holders) {
@@ -126,13 +174,14 @@ final class CheckpointReplicator implements AutoCloseable {
         for (ArchiveId archive : store.list()) {
             check(archive.fileName(), () -> removeIfGarbage(archive));
         }
+        List<Member> members = members();
         for (String id : table.checkpoints().ids()) {
             check("job " + id, () -> {
-                for (Manifest checkpoint : table.checkpoints().known(id).committed()) {
-                    correctHolders(checkpoint);
+                for (Manifest archive : table.checkpoints().known(id).committed()) {
+                    correctHolders(archive);
                 }
-                for (Manifest checkpoint : table.checkpoints().known(id).committed()) {
-                    replaceLostCopies(checkpoint);
+                for (Manifest archive : table.checkpoints().known(id).committed()) {
+                    correctCopies(archive, members);
                 }
             });
         }
@@ -162,20 +211,40 @@ final class CheckpointReplicator implements AutoCloseable {
         }
     }
 
-    /** This is the task of the first holder. */
-    private void replaceLostCopies(Manifest checkpoint) throws IOException, InterruptedException {
-        List<Member> holders = checkpoint.holdersAmong(members());
-        if (holders.isEmpty() || !holders.get(0).id().equals(group.self())) {
-            return;
-        }
-        int copies = table.known(checkpoint.archive().job())
-                .flatMap(known -> known.job().spec().checkpoint())
-                .map(CheckpointPolicy::copies)
-                .orElse(0);
-        if (holders.size() < copies) {
-            List<String> more = replicate(checkpoint, copies);
+    /** The first holder replaces lost copies. When their members return, the last one gives up its copy, unless the job still changes them. */
+    private void correctCopies(Manifest archive, List<Member> members) throws IOException, InterruptedException {
+        List<Member> holders = archive.holdersAmong(members);
+        int own = holders.stream().map(Member::id).toList().indexOf(group.self());
+        Optional<Job> job = own < 0
+                ? Optional.empty()
+                : table.known(archive.archive().job()).map(VersionedJob::job);
+        int copies = job.map(found -> copies(found.spec())).orElse(holders.size());
+        if (own == 0 && holders.size() < Math.min(copies, members.size())) {
+            long beganNanos = System.nanoTime();
+            Copies more = replicate(archive, copies);
+            copyingNanos += System.nanoTime() - beganNanos;
             CheckpointTransfer.await(table.checkpoints()
-                    .updateHolders(checkpoint.archive(), names -> Stream.concat(names, more.stream())));
+                    .updateHolders(
+                            archive.archive(), names -> Stream.concat(names, more.archive().holders().stream())));
+            more.allPossible();
+        } else if (own >= copies && job.orElseThrow().state().isFinal()) {
+            giveUpCopy(
+                    archive.archive(),
+                    holders.subList(0, copies).stream().map(Member::name).toList());
+        }
+    }
+
+    /** In a transaction, so that two members can't each rely on the other's copy. */
+    private void giveUpCopy(ArchiveId archive, List<String> others) throws IOException, InterruptedException {
+        String self = group.self().name();
+        CheckpointRow row = CheckpointTransfer.await(table.checkpoints().updateHolders(archive, names -> {
+            List<String> all = names.toList();
+            return all.stream().filter(name -> !name.equals(self) || !all.containsAll(others));
+        }));
+        if (row.committed().stream()
+                .anyMatch(each ->
+                        each.archive().equals(archive) && !each.holders().contains(self))) {
+            store.delete(archive);
         }
     }
 
@@ -185,7 +254,7 @@ final class CheckpointReplicator implements AutoCloseable {
             check.run();
         } catch (IOException | RuntimeException e) {
             if (!thread.isShutdown() && failing.add(subject) && !failedBefore.contains(subject)) {
-                LOG.warn("group={} can't maintain the checkpoints of {}: {}", group.name(), subject, e.toString());
+                LOG.warn("group={} can't maintain the archives of {}: {}", group.name(), subject, e.toString());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

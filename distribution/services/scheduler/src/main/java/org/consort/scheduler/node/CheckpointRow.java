@@ -8,15 +8,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consort.Member;
 import org.consort.database.Row;
+import org.consort.scheduler.Job;
 import org.consort.scheduler.checkpoint.ArchiveId;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
 /**
- * What the group knows about the checkpoints of a job.
+ * What the group knows about the archives of a job.
  *
- * @param committed the last two checkpoints, the newest first
+ * @param committed at most two, the newest first: its input, its last checkpoints, or its result
  * @param sequence no checkpoint with a lower number can be committed any more
  * @param token of the attempt that has written the note
  * @param note where that attempt has resumed, and what keeps it from saving checkpoints
@@ -25,20 +26,50 @@ record CheckpointRow(List<Manifest> committed, long sequence, long token, String
 
     static final CheckpointRow EMPTY = new CheckpointRow(List.of(), 0, 0, "");
 
-    private static final int FORMAT = 1;
+    private static final int FORMAT = 2;
     private static final int KEPT = 2;
     private static final int MAX_NOTE_LENGTH = 1000;
 
     /**
-     * Describes a checkpoint.
+     * Describes an archive.
      *
      * @param holders the nodes that have it on disk. They are names, because a disk outlives an incarnation
      */
-    record Manifest(ArchiveId archive, String name, int attempt, long bytes, Instant written, List<String> holders) {
+    record Manifest(
+            ArchiveId archive,
+            Job.Archive.Kind kind,
+            String name,
+            int attempt,
+            long bytes,
+            Instant written,
+            List<String> holders) {
+
+        /** Throws {@link MalformedException} if it is invalid. */
+        static Manifest read(ByteReader in) {
+            return new Manifest(
+                    ArchiveId.read(in),
+                    in.getEnum(Job.Archive.Kind.values()),
+                    in.getText(),
+                    in.getInt(),
+                    in.getCounter(),
+                    Instant.ofEpochMilli(in.getLong()),
+                    in.getList(Short.MAX_VALUE, ByteReader::getText));
+        }
+
+        void write(ByteWriter out) {
+            out.putText(archive.fileName())
+                    .putByte(kind.ordinal())
+                    .putText(name)
+                    .putInt(attempt)
+                    .putLong(bytes)
+                    .putLong(written.toEpochMilli())
+                    .putList(holders, ByteWriter::putText);
+        }
 
         Manifest heldBy(Stream<String> names) {
             return new Manifest(
                     archive,
+                    kind,
                     name,
                     attempt,
                     bytes,
@@ -53,15 +84,27 @@ record CheckpointRow(List<Manifest> committed, long sequence, long token, String
         }
     }
 
-    /** Adds a checkpoint, and keeps the best of the others. Repeating this changes nothing. */
+    /** Adds an archive, and keeps the best of the earlier checkpoints. Repeating this changes nothing. */
     CheckpointRow with(Manifest newest, List<Member> members) {
         if (newest.archive().sequence() < sequence) {
             return this;
         }
-        Stream<Manifest> older = Stream.concat(available(members).stream(), committed.stream());
+        Stream<Manifest> older = Stream.concat(available(members).stream(), committed.stream())
+                .filter(each -> each.kind() == Job.Archive.Kind.CHECKPOINT);
         return new CheckpointRow(
                 Stream.concat(Stream.of(newest), older).limit(KEPT).toList(),
                 newest.archive().sequence() + 1,
+                token,
+                note);
+    }
+
+    /** The row of a job that has succeeded needs no checkpoints. */
+    CheckpointRow onlyResult() {
+        return new CheckpointRow(
+                committed.stream()
+                        .filter(each -> each.kind() == Job.Archive.Kind.RESULT)
+                        .toList(),
+                sequence,
                 token,
                 note);
     }
@@ -89,7 +132,7 @@ record CheckpointRow(List<Manifest> committed, long sequence, long token, String
                 .toList();
     }
 
-    /** Why the job can't start: it has checkpoints, but none of these members holds one. */
+    /** Why the job can't start: it has an input or checkpoints, but none of these members holds one. */
     Optional<String> obstacle(List<Member> members) {
         if (committed.isEmpty() || !available(members).isEmpty()) {
             return Optional.empty();
@@ -100,21 +143,14 @@ record CheckpointRow(List<Manifest> committed, long sequence, long token, String
                 .collect(Collectors.joining(" or "));
         return Optional.of(
                 holders.isEmpty()
-                        ? "all copies of its checkpoints are lost or damaged: to start over, cancel it and submit a new job"
-                        : "waits for a member that has its checkpoint: start " + holders);
+                        ? "all copies of its files are lost or damaged: to start over, cancel it and submit a new job"
+                        : "waits for a member that has its files: start " + holders);
     }
 
     byte[] write() {
         return new ByteWriter()
                 .putByte(FORMAT)
-                .putList(
-                        committed,
-                        (out, each) -> out.putText(each.archive().fileName())
-                                .putText(each.name())
-                                .putInt(each.attempt())
-                                .putLong(each.bytes())
-                                .putLong(each.written().toEpochMilli())
-                                .putList(each.holders(), ByteWriter::putText))
+                .putList(committed, (out, each) -> each.write(out))
                 .putLong(sequence)
                 .putLong(token)
                 .putText(note)
@@ -125,15 +161,7 @@ record CheckpointRow(List<Manifest> committed, long sequence, long token, String
     static CheckpointRow read(Row row) {
         ByteReader in = ByteReader.of(row.value());
         in.check(in.getByte() == FORMAT, "an unknown format");
-        List<Manifest> committed = in.getList(
-                KEPT,
-                each -> new Manifest(
-                        ArchiveId.read(each),
-                        each.getText(),
-                        each.getInt(),
-                        each.getCounter(),
-                        Instant.ofEpochMilli(each.getLong()),
-                        each.getList(Short.MAX_VALUE, ByteReader::getText)));
+        List<Manifest> committed = in.getList(KEPT, Manifest::read);
         return new CheckpointRow(committed, in.getCounter(), in.getLong(), in.getText());
     }
 }

@@ -1,9 +1,12 @@
 package org.consort.scheduler.node;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consort.database.Database;
 import org.consort.database.DatabaseSnapshot;
@@ -14,7 +17,7 @@ import org.consort.database.TransactionContext;
 import org.consort.scheduler.checkpoint.ArchiveId;
 import org.consort.spi.MalformedException;
 
-/** The {@link CheckpointRow} of each job. {@link JobTable} deletes it when the job succeeds, is cancelled, or is forgotten. Thread-safe. */
+/** The {@link CheckpointRow} of each job. {@link JobTable} deletes it when the job is cancelled, or ends with nothing to keep. Thread-safe. */
 final class CheckpointTable {
 
     static final String NAME = "scheduler.checkpoints";
@@ -27,9 +30,26 @@ final class CheckpointTable {
 
     /** Changes the row of a running job, and returns it. Returns empty, and changes nothing, if this attempt is over. */
     CompletableFuture<Optional<CheckpointRow>> update(String id, long token, UnaryOperator<CheckpointRow> change) {
-        return database.transact(session -> isRunning(session.get(JobTable.JOBS, Key.of(id)), token)
-                ? Optional.of(apply(session, id, change))
-                : Optional.empty());
+        return database.transact(session -> {
+            if (!isRunning(session.get(JobTable.JOBS, Key.of(id)), token)) {
+                return Optional.empty();
+            }
+            Set<Key> before = vouchers(read(session.get(NAME, Key.of(id))));
+            CheckpointRow after = apply(session, id, change);
+            after.committed().stream()
+                    .limit(1)
+                    .filter(newest -> !before.contains(AttemptRows.voucher(newest)))
+                    .forEach(newest -> AttemptRows.vouch(session, newest));
+            before.removeAll(vouchers(after));
+            // That of the input also tells a repeated submission from another one.
+            before.remove(AttemptRows.inputVoucher(id));
+            before.forEach(dropped -> session.delete(JobTable.SUBMISSIONS, dropped));
+            return Optional.of(after);
+        });
+    }
+
+    private static Set<Key> vouchers(CheckpointRow row) {
+        return row.committed().stream().map(AttemptRows::voucher).collect(Collectors.toCollection(HashSet::new));
     }
 
     /** Changes the holders of a checkpoint, if it is still kept. */
@@ -51,6 +71,20 @@ final class CheckpointTable {
         return read(database.get(NAME, Key.of(id)));
     }
 
+    /** Like {@link #known}, but an invalid row has no archives. */
+    CheckpointRow knownOrEmpty(String id) {
+        try {
+            return known(id);
+        } catch (MalformedException e) {
+            return CheckpointRow.EMPTY;
+        }
+    }
+
+    /** Whether a job has a row in this member's replica. */
+    boolean has(String id) {
+        return database.get(NAME, Key.of(id)).isPresent();
+    }
+
     /** The jobs that have a row in this member's replica. */
     List<String> ids() {
         try (DatabaseSnapshot reading = database.snapshot()) {
@@ -66,6 +100,9 @@ final class CheckpointTable {
             Key key = Key.of(archive.job());
             CheckpointRow row = read(reading.get(NAME, key));
             return reading.revision() >= archive.token()
+                    && reading.get(JobTable.SUBMISSIONS, AttemptRows.upload(archive.job()))
+                            .filter(upload -> upload.revision() == archive.token())
+                            .isEmpty()
                     && row.committed().stream().noneMatch(each -> each.archive().equals(archive))
                     && (archive.sequence() < row.sequence()
                             || !isRunning(reading.get(JobTable.JOBS, key), archive.token()));
@@ -81,7 +118,10 @@ final class CheckpointTable {
         return database.get(JobTable.JOBS, Key.of(archive.job()))
                 .map(JobText::read)
                 // A later job may have the same id.
-                .filter(job -> job.index() < archive.token())
+                .filter(job -> job.index() < archive.token()
+                        || database.get(JobTable.SUBMISSIONS, AttemptRows.inputVoucher(job.id()))
+                                .filter(input -> input.text().equals(archive.sha256()))
+                                .isPresent())
                 .filter(job ->
                         archive.sequence() < row.sequence() || job.state().isFinal() && row.equals(CheckpointRow.EMPTY))
                 .isEmpty();

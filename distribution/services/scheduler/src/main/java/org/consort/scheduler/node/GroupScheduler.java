@@ -1,50 +1,71 @@
 package org.consort.scheduler.node;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.Registration;
 import org.consort.database.Database;
 import org.consort.internal.Daemons;
 import org.consort.scheduler.Scheduler;
 import org.consort.scheduler.checkpoint.CheckpointStore;
-import org.consort.scheduler.process.OrphanReaper;
-import org.consort.scheduler.process.ProcessTree;
+import org.consort.scheduler.process.Containment;
+import org.consort.spi.Blocking;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The scheduler of a group at this member. */
 final class GroupScheduler implements AutoCloseable {
 
+    private static final Logger LOG = LoggerFactory.getLogger(GroupScheduler.class);
+    private static final long SWEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final JobSlot.Context context;
     private final JobRunner runner;
     private final SchedulerApi api;
-    private final CheckpointReplicator replicator;
-    private final OrphanReaper reaper;
     private final List<Registration> registrations;
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     /**
-     * Opens the scheduler. First ends the processes that a killed container has left behind, then starts jobs.
+     * Opens the scheduler.
      *
-     * @param home of this container, which no other container uses
      * @param data the absolute path of the container's private directory for data
-     * @throws IOException if no process can be started
+     * @param secrets returns what else jobs must not see
      * @throws IllegalArgumentException if the group has no database
      */
-    GroupScheduler(Group group, String home, Path data, Capacity capacity) throws IOException {
+    GroupScheduler(Group group, Path data, Supplier<Set<Path>> secrets, Capacity capacity) throws IOException {
         JobTable table = new JobTable(group.get(Database.class));
-        ProcessTree tree = new ProcessTree(home + "//").of(group.name());
-        tree.kill();
-        Path attempts = data.resolve("attempts-" + group.name());
-        JobSlot.cleanUp(attempts);
-        CheckpointStore store = new CheckpointStore(data.resolve("checkpoints-" + group.name()));
+        Path attempts = Files.createDirectories(data.resolve("attempts-" + group.name()));
+        Path archives = data.resolve("checkpoints-" + group.name());
+        CheckpointStore store = new CheckpointStore(archives);
         store.reserve(capacity.reserveBytes());
-        reaper = tree.startReaper();
-        replicator = new CheckpointReplicator(group, table, store);
-        ExecutorService workers = Executors.newCachedThreadPool(task -> Daemons.create(task, "consort-job-attempt"));
-        runner = new JobRunner(new JobSlot.Context(group, table, tree, attempts, replicator, workers), capacity);
-        api = new SchedulerApi(table, runner, group);
+        // Either folder may be a link to another disk.
+        Containment containment = new Containment(
+                attempts,
+                () -> Stream.concat(secrets.get().stream(), Stream.of(data, attempts, archives))
+                        .collect(Collectors.toSet()));
+        context = new JobSlot.Context(
+                group,
+                table,
+                containment,
+                new AttemptFolders(attempts),
+                new CheckpointReplicator(group, table, store),
+                Executors.newCachedThreadPool(task -> Daemons.create(task, "consort-job-attempt")));
+        runner = new JobRunner(context, capacity);
+        api = new SchedulerApi(context, runner);
+        resize(capacity);
+        context.workers().execute(this::sweep);
         registrations = List.of(
                 group.subject(RemoteShellServer.SUBJECT).registerReceiver(runner::receive),
                 table.watch(runner),
@@ -52,13 +73,32 @@ final class GroupScheduler implements AutoCloseable {
                 group.listen(runner));
     }
 
+    private void sweep() {
+        while (!Blocking.awaitUninterruptibly(closed, SWEEP_NANOS)) {
+            if (context.group().state() == Group.State.ACTIVE) {
+                context.folders().sweep(context.table(), context.group().self().name());
+            }
+        }
+    }
+
     Scheduler api() {
         return api;
     }
 
     void resize(Capacity capacity) {
-        replicator.store().reserve(capacity.reserveBytes());
+        context.replicator().store().reserve(capacity.reserveBytes());
+        api.limitInput(capacity.inputBytes());
         runner.resize(capacity);
+        if (capacity.slots() > 0) {
+            // So that the status has the result before the first job.
+            context.workers().execute(() -> {
+                try {
+                    context.containment().launcher();
+                } catch (IOException | InterruptedException e) {
+                    LOG.debug("the first job tries again to find out whether there are namespaces", e);
+                }
+            });
+        }
     }
 
     /** See {@link JobRunner#refusal}. */
@@ -66,13 +106,35 @@ final class GroupScheduler implements AutoCloseable {
         return runner.refusal();
     }
 
-    /** Ends all jobs that run at this member. */
+    /** See {@link Containment#limitation}. */
+    Optional<String> limitation() {
+        return context.containment().limitation();
+    }
+
+    /** See {@link JobRunner#handOver}. */
+    Optional<String> handOver(Duration limit) {
+        return runner.handOver(limit);
+    }
+
+    /** See {@link JobRunner#checkpointAges}. */
+    Map<String, Double> checkpointAges() {
+        return runner.checkpointAges();
+    }
+
+    /** Ends all jobs that run at this member, after a short hand-over. */
     @Override
-    public void close() throws IOException {
-        registrations.forEach(Registration::close);
-        api.close();
-        replicator.close();
-        runner.close();
-        reaper.close();
+    public void close() {
+        runner.handOverQuickly();
+        abort();
+    }
+
+    /** Kills all jobs that run at this member, and stops. */
+    void abort() {
+        if (closed.complete(null)) {
+            registrations.forEach(Registration::close);
+            api.close();
+            runner.close();
+            context.replicator().close();
+        }
     }
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.consort.scheduler.Job;
 
 /** This member's copy of all jobs, kept up to date by a watch. The jobs of each state are in the order of their submission. Not thread-safe. */
@@ -20,10 +21,19 @@ final class JobBoard {
     private final Map<Job.State, TreeMap<Long, VersionedJob>> byState = new EnumMap<>(Job.State.class);
     private final TreeMap<Long, VersionedJob> finished = new TreeMap<>();
 
+    private final Predicate<String> hasFiles;
+
+    /** A finished job for which the predicate holds is not part of the history, and so is never forgotten. */
+    JobBoard(Predicate<String> hasFiles) {
+        this.hasFiles = hasFiles;
+    }
+
     void put(VersionedJob latest) {
         remove(latest.id());
         all.put(latest.id(), latest);
-        listOf(latest.job()).put(latest.job().index(), latest);
+        if (!latest.job().state().isFinal() || !hasFiles.test(latest.id())) {
+            listOf(latest.job()).put(latest.job().index(), latest);
+        }
     }
 
     void remove(String id) {

@@ -26,7 +26,7 @@ import org.consort.scheduler.process.ExitStatus;
  *
  * <pre>
  * QUEUED ── begun ──▶ RUNNING ── ended ──▶ SUCCEEDED, FAILED, CANCELLED
- *   │  ◀── orphaned ────┘└────── orphaned ──▶ LOST, CANCELLED
+ *   │  ◀── interrupted ─┘└─── interrupted ──▶ LOST, CANCELLED
  *   └── cancelled, skipped ──▶ CANCELLED, SKIPPED
  * </pre>
  */
@@ -50,19 +50,13 @@ final class JobLifecycle {
                 job.state(),
                 job.attempt()
                         .map(last -> last.token() == THIS_ENTRY
-                                ? new Attempt(
-                                        last.number(),
-                                        last.member(),
-                                        revision,
-                                        last.started(),
-                                        last.cancelled(),
-                                        last.slots())
+                                ? with(last, revision, last.cancelled(), last.returned())
                                 : last),
                 job.submitted(),
                 job.ended(),
                 job.exitCode(),
                 job.detail(),
-                job.checkpoints());
+                job.archives());
     }
 
     /** A member has taken the job. */
@@ -72,8 +66,7 @@ final class JobLifecycle {
 
     /** The same with slots on several members. */
     static Job begun(Job job, MemberId by, Map<MemberId, Integer> slots, Instant now) {
-        int number = starts(job) + 1;
-        return with(job, RUNNING, new Attempt(number, by, THIS_ENTRY, now, false, slots), "");
+        return with(job, RUNNING, new Attempt(usedAttempts(job) + 1, by, THIS_ENTRY, now, false, slots, false), "");
     }
 
     /** The command and all its processes have ended. */
@@ -93,15 +86,6 @@ final class JobLifecycle {
         return interrupted(job, "member " + job.attempt().orElseThrow().member().name() + " left the group", now);
     }
 
-    /** The same if only the member's scheduler has stopped, for example for an update. */
-    static Job stopped(Job job, Instant now) {
-        return interrupted(
-                job,
-                "the scheduler of member "
-                        + job.attempt().orElseThrow().member().name() + " was stopped",
-                now);
-    }
-
     /** The same for any cause that is not the command's fault. */
     static Job interrupted(Job job, String cause, Instant now) {
         Attempt last = job.attempt().orElseThrow();
@@ -114,19 +98,50 @@ final class JobLifecycle {
                 : finished(job, LOST, ExitStatus.because(why), now);
     }
 
-    /** The job was cancelled: a queued job ends at once, a running one soon. */
+    /** Its member was stopped on purpose. That costs no attempt, but a job that must run at most once is lost. */
+    static Job handedOver(Job job, String cause, Instant now) {
+        return job.spec().attempts() > 1 || job.spec().checkpoint().isPresent()
+                ? returned(job, cause, now)
+                : interrupted(job, cause, now);
+    }
+
+    /** Its member gives it back, without using up an attempt. */
+    static Job returned(Job job, String why, Instant now) {
+        Attempt last = job.attempt().orElseThrow();
+        return last.cancelled()
+                ? interrupted(job, why, now)
+                : with(job, QUEUED, with(last, last.token(), false, true), why);
+    }
+
+    /** The job was cancelled: a queued job ends at once, a running one soon. A finished one is only marked, so that its files are deleted. */
     static Job cancelled(Job job, Instant now) {
         if (job.state() == QUEUED) {
             return finished(job, CANCELLED, ExitStatus.because("cancelled while queued"), now);
-        } else if (job.state().isFinal()) {
-            return job;
         }
-        Attempt last = job.attempt().orElseThrow();
-        return with(
-                job,
-                RUNNING,
-                new Attempt(last.number(), last.member(), last.token(), last.started(), true, last.slots()),
-                "is being cancelled");
+        return new Job(
+                job.spec(),
+                job.index(),
+                job.state(),
+                job.attempt().map(last -> with(last, last.token(), true, last.returned())),
+                job.submitted(),
+                job.ended(),
+                job.exitCode(),
+                job.state() == RUNNING ? "is being cancelled" : job.detail(),
+                job.archives());
+    }
+
+    /** Adds to what a job's state says. */
+    static Job noted(Job job, String note) {
+        return new Job(
+                job.spec(),
+                job.index(),
+                job.state(),
+                job.attempt(),
+                job.submitted(),
+                job.ended(),
+                job.exitCode(),
+                join(job.detail(), note),
+                job.archives());
     }
 
     static Job lost(Job job, String because, Instant now) {
@@ -138,15 +153,9 @@ final class JobLifecycle {
     }
 
     /**
-     * Whether the member that runs the job has left the group. That is so if a view after the entry that assigned the job does not have the member,
-     * or if a view has a later incarnation of its node. An earlier view without the member proves nothing, because the member may have joined since.
+     * Whether a member that was in the group at this log index has left it. That is so if a later view does not have the member, or if a view has a
+     * later incarnation of its node. An earlier view without the member proves nothing, because the member may have joined since.
      */
-    static boolean isOrphaned(Job job, View view, long tokenBase) {
-        Attempt last = job.attempt().orElseThrow();
-        return hasLeft(last.member(), last.token() - tokenBase, view);
-    }
-
-    /** The same for a member that was in the group at this log index. */
     static boolean hasLeft(MemberId member, long index, View view) {
         boolean isBack = view.member(member.name())
                 .filter(now -> now.id().succeeds(member))
@@ -155,18 +164,21 @@ final class JobLifecycle {
     }
 
     static boolean mayStartAgain(Job job) {
-        return !job.state().isFinal()
-                && !isCancelled(job)
-                && starts(job) < job.spec().attempts();
+        return !job.state().isFinal() && !isCancelled(job);
     }
 
     static boolean isRunning(Job job, long token) {
         return job.state() == RUNNING && job.attempt().orElseThrow().token() == token;
     }
 
-    /** How many slots a job occupies at a member. */
-    static int slotsAt(Job job, MemberId member) {
-        return job.state() == RUNNING ? job.attempt().orElseThrow().slots().getOrDefault(member, 0) : 0;
+    /** How many slots a job occupies at a node. An attempt can outlast an incarnation. */
+    static int slotsAt(Job job, String node) {
+        return job.state() != RUNNING
+                ? 0
+                : job.attempt().orElseThrow().slots().entrySet().stream()
+                        .filter(each -> each.getKey().name().equals(node))
+                        .mapToInt(Map.Entry::getValue)
+                        .sum();
     }
 
     /** Joins two parts of a job's detail, which may be empty. */
@@ -174,12 +186,18 @@ final class JobLifecycle {
         return first.isEmpty() || second.isEmpty() ? first + second : first + "; " + second;
     }
 
-    static int starts(Job job) {
-        return job.attempt().map(Attempt::number).orElse(0);
+    static int usedAttempts(Job job) {
+        return job.attempt()
+                .map(last -> last.number() - (last.returned() ? 1 : 0))
+                .orElse(0);
     }
 
     static boolean isCancelled(Job job) {
         return job.attempt().filter(Attempt::cancelled).isPresent();
+    }
+
+    private static Attempt with(Attempt last, long token, boolean cancelled, boolean returned) {
+        return new Attempt(last.number(), last.member(), token, last.started(), cancelled, last.slots(), returned);
     }
 
     private static Job with(Job job, Job.State state, Attempt attempt, String why) {
@@ -192,7 +210,7 @@ final class JobLifecycle {
                 Optional.empty(),
                 OptionalInt.empty(),
                 why,
-                job.checkpoints());
+                job.archives());
     }
 
     private static Job finished(Job job, Job.State state, ExitStatus how, Instant now) {
@@ -205,6 +223,6 @@ final class JobLifecycle {
                 Optional.of(now),
                 how.exitCode(),
                 how.why(),
-                job.checkpoints());
+                job.archives());
     }
 }

@@ -1,44 +1,55 @@
 package org.consort.scheduler.node;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.consort.Group;
 import org.consort.Member;
+import org.consort.NotExecutedException;
 import org.consort.scheduler.Job;
-import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.node.CheckpointRow.Manifest;
 import org.consort.scheduler.node.OfferTable.Offers;
 import org.consort.spi.MalformedException;
 
-/** What the tables of checkpoints and offers say about a job, in this member's replica. Thread-safe. */
+/** What the tables of archives and offers say about a job, in this member's replica. Thread-safe. */
 record JobProgress(Group group, JobTable table) {
 
+    /** What a job needs of a member. */
+    Needs needs(Job job) {
+        return Needs.of(job.spec(), table.checkpoints().knownOrEmpty(job.id()));
+    }
+
     /** What a queued job lacks, other than free slots and the jobs that it depends on. */
-    Optional<String> obstacle(Job job) {
-        JobSpec spec = job.spec();
-        Optional<String> slots = spec.ranks() == 1 ? Optional.empty() : offers().obstacle(spec, group::isOperator);
-        if (slots.isPresent() || spec.checkpoint().isEmpty()) {
-            return slots;
-        }
+    Optional<String> obstacle(Job job, Offers offers) {
         try {
-            return table.checkpoints().known(job.id()).obstacle(offers().members());
+            CheckpointRow row = table.checkpoints().known(job.id());
+            return offers.obstacle(job.spec(), Needs.of(job.spec(), row), group::isOperator)
+                    .or(() -> row.obstacle(offers.members()));
         } catch (MalformedException e) {
             return Optional.of(unreadable(e));
         }
     }
 
-    /** Adds the checkpoints to a job, and what it waits for or has resumed from. */
+    /** Adds the archives to a job, and what it waits for or has resumed from. */
     Job describe(Job job) {
-        String note = job.state() == Job.State.QUEUED ? obstacle(job).orElse("") : "";
-        List<Job.Checkpoint> checkpoints = List.of();
-        if (job.spec().checkpoint().isPresent()) {
-            try {
-                CheckpointRow row = table.checkpoints().known(job.id());
-                checkpoints = row.committed().stream().map(this::describe).toList();
-                note = JobLifecycle.isRunning(job, row.token()) ? row.note() : note;
-            } catch (MalformedException e) {
-                note = unreadable(e);
+        return describe(job, offers());
+    }
+
+    Job describe(Job job, Offers offers) {
+        String note = "";
+        List<Job.Archive> archives = List.of();
+        try {
+            CheckpointRow row = table.checkpoints().known(job.id());
+            archives =
+                    row.committed().stream().map(each -> describe(each, offers)).toList();
+            if (job.state() == Job.State.QUEUED) {
+                note = JobLifecycle.join(obstacle(job, offers).orElse(""), offers.declines(Needs.of(job.spec(), row)));
+            } else if (JobLifecycle.isRunning(job, row.token())) {
+                note = row.note();
             }
+        } catch (MalformedException e) {
+            note = unreadable(e);
         }
         return new Job(
                 job.spec(),
@@ -48,20 +59,39 @@ record JobProgress(Group group, JobTable table) {
                 job.submitted(),
                 job.ended(),
                 job.exitCode(),
-                JobLifecycle.join(job.detail(), note),
-                checkpoints);
+                note.contains(job.detail()) ? note : JobLifecycle.join(job.detail(), note),
+                archives);
     }
 
-    private Job.Checkpoint describe(Manifest checkpoint) {
-        List<String> holders = checkpoint.holdersAmong(offers().members()).stream()
+    private static Job.Archive describe(Manifest each, Offers offers) {
+        List<String> holders = each.holdersAmong(offers.members()).stream()
                 .map(Member::name)
                 .sorted()
                 .toList();
-        return new Job.Checkpoint(
-                checkpoint.name(), checkpoint.attempt(), checkpoint.bytes(), checkpoint.written(), holders);
+        return new Job.Archive(
+                each.kind(),
+                each.name(),
+                each.attempt(),
+                each.bytes(),
+                each.archive().sha256(),
+                each.written(),
+                holders);
     }
 
-    private Offers offers() {
+    /** The time since the last checkpoint of a running job, or since its start if that is later. */
+    double checkpointAgeSeconds(Job job) {
+        Instant since = job.attempt().orElseThrow().started();
+        try {
+            for (Manifest archive : table.checkpoints().knownOrEmpty(job.id()).committed()) {
+                since = archive.written().isAfter(since) ? archive.written() : since;
+            }
+        } catch (NotExecutedException isRejoining) {
+            // The start is the best that this member knows now.
+        }
+        return Duration.between(since, Instant.now()).toMillis() / 1000.0;
+    }
+
+    Offers offers() {
         return table.offers().in(group.view());
     }
 

@@ -3,7 +3,7 @@ package org.consort.scheduler.node;
 import static org.consort.scheduler.Job.State.QUEUED;
 import static org.consort.scheduler.Job.State.RUNNING;
 
-import java.time.Instant;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -11,12 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import org.consort.DirectMessage;
 import org.consort.Group;
 import org.consort.GroupListener;
@@ -34,10 +36,11 @@ import org.consort.database.WatchListener;
 import org.consort.internal.Daemons;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobOutput;
+import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.node.OfferTable.Offer;
 import org.consort.scheduler.node.OfferTable.Offers;
 import org.consort.scheduler.node.OfferTable.Published;
-import org.consort.scheduler.process.ProcessTree;
+import org.consort.spi.Blocking;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,8 +49,7 @@ import org.slf4j.LoggerFactory;
  * queued jobs while it has free slots, records the results of its own jobs, and handles jobs whose member has left. All members see the same jobs and
  * may request the same transition; the table carries it out once.
  *
- * <p>Everything runs on one dedicated thread. The fields are only a cache of the table: if they were lost, the next check would reach the same
- * decisions.
+ * <p>All decisions are made on one dedicated thread. Apart from the attempts that run here, the fields are only a cache of the table.
  */
 final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
 
@@ -64,24 +66,29 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private final JobSlot.Context context;
     private final Group group;
     private final JobTable table;
-    private final ProcessTree tree;
+    private final String name;
+    private final Declines declines;
+    private final Absences absences;
     private final JobProgress progress;
     private final RemoteShellServer shell;
     private final UnprotectedWrites unprotected;
     private final ScheduledExecutorService thread;
     private final AtomicBoolean awake = new AtomicBoolean();
-    /** Completes when no job runs here any more, or ever will. */
-    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+    private final Departure departure;
 
     private volatile Capacity capacity;
 
-    private final JobBoard board = new JobBoard();
-    private final Map<String, JobSlot> slots = new HashMap<>();
+    private final JobBoard board = new JobBoard(this::hasFiles);
+    private final Map<String, JobSlot> slots = new ConcurrentHashMap<>();
 
     /** Revisions of jobs for which a transition was requested. There is at most one request for each. */
     private final Set<Long> asked = new HashSet<>();
 
-    private MemberId incarnation;
+    /** Attempts that the group may have given to this member without its knowledge. Their commands have not run. */
+    private final Map<String, Job.Attempt> unanswered = new HashMap<>();
+
+    private long activeNanos = System.nanoTime();
+    private long inViewNanos = System.nanoTime();
     private volatile boolean refused;
 
     /** The offer that is being written. */
@@ -91,12 +98,14 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         this.context = context;
         this.group = context.group();
         this.table = context.table();
-        this.tree = context.tree();
+        this.name = group.self().name();
+        this.departure = new Departure(group, table);
+        this.declines = new Declines(context);
+        this.absences = new Absences(group, table);
         this.progress = new JobProgress(group, table);
-        this.shell = new RemoteShellServer(tree, context.folder());
+        this.shell = new RemoteShellServer(context);
         this.unprotected = new UnprotectedWrites(table);
         this.capacity = capacity;
-        this.incarnation = group.self();
         this.thread = new ScheduledThreadPoolExecutor(
                 1,
                 task -> Daemons.create(task, "consort-" + group.name() + "-scheduler"),
@@ -107,15 +116,40 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
 
     /** Other members start this member's jobs again as soon as it has left. */
     private void stopBeforeLeaving() {
-        Runnable stop = () -> thread.execute(() -> {
-            killLocalJobs();
-            stopped.complete(null);
-        });
         try {
-            var unused = stopped.thenRun(group.delayLeave(limit -> stop.run())::close);
+            var unused = departure.done().thenRun(group.delayLeave(this::handOver)::close);
         } catch (NotExecutedException isLeaving) {
-            stop.run();
+            handOver(Duration.ZERO);
         }
+    }
+
+    /**
+     * Takes no more jobs, and has those that use this member continue elsewhere. They have half of the time to exit, and the rest is for their last
+     * checkpoints. Returns what is still to be done. Any thread may call this, again and again.
+     */
+    Optional<String> handOver(Duration limit) {
+        if (departure.begin(limit)) {
+            wake();
+            var unused = thread.schedule(this::wake, Departure.TOGETHER_NANOS, TimeUnit.NANOSECONDS);
+        }
+        return departure.progress();
+    }
+
+    /** If the table can't be read, a job is kept. */
+    private boolean hasFiles(String id) {
+        try {
+            return table.checkpoints().has(id);
+        } catch (NotExecutedException e) {
+            return true;
+        }
+    }
+
+    /** For each job with checkpoints that runs here, the seconds since its last one, or since its start if that is later. Any thread. */
+    Map<String, Double> checkpointAges() {
+        return slots.values().stream()
+                .map(JobSlot::job)
+                .filter(job -> job.spec().checkpoint().isPresent())
+                .collect(Collectors.toMap(Job::id, progress::checkpointAgeSeconds, (one, other) -> one));
     }
 
     /** Changes how many jobs run at once. Running jobs continue. */
@@ -202,10 +236,23 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     private void reconcile() {
-        boolean isIn =
-                !stopped.isDone() && (group.state() == Group.State.ACTIVE || group.state() == Group.State.BLOCKED);
-        if (!group.self().equals(incarnation) || !isIn && !(slots.isEmpty() && shell.isIdle())) {
-            killLocalJobs();
+        Group.State state = group.state();
+        long nowNanos = System.nanoTime();
+        boolean isIn = state == Group.State.ACTIVE || state == Group.State.BLOCKED;
+        activeNanos = state == Group.State.ACTIVE ? nowNanos : activeNanos;
+        inViewNanos = isIn ? nowNanos : inViewNanos;
+        absences.beginRound(capacity.absence());
+        if (state == Group.State.LEFT
+                || nowNanos - inViewNanos > capacity.absence().toNanos()) {
+            // The group continues without this member, and may run its jobs elsewhere.
+            slots.values().forEach(slot -> slot.kill("member " + name + " left the group"));
+            var unused = shell.clear();
+        }
+        if (departure.stopMillis() > 0) {
+            slots.values().forEach(slot -> slot.handOver(name, Duration.ofMillis(departure.stopMillis())));
+            departure.check(
+                    new Departure.Work(slots, shell.jobs(), board.in(RUNNING), offering.isPresent()),
+                    nowNanos - activeNanos);
         }
         if (isIn) {
             ProtocolStack stack = group.stack();
@@ -213,68 +260,90 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
             refuseIfUnprotected(stack);
             View view = group.view();
             slots.entrySet().removeIf(taken -> isOver(taken.getKey(), taken.getValue()));
-            shell.retain(board, incarnation);
+            shell.retain(board, name);
+            unanswered
+                    .keySet()
+                    .removeIf(id -> board.get(id)
+                            .filter(known -> !known.job().state().isFinal())
+                            .isEmpty());
             if (!capacity.unprotected()) {
                 // This comes first, since only one transition is requested for each revision of a job.
                 board.all().stream().filter(unprotected::includes).forEach(job -> endUnlessRunning(job, view));
             }
             board.in(RUNNING).forEach(running -> follow(running, view));
-            view.member(incarnation.name()).ifPresent(self -> startJobs(self, view));
+            view.member(name).filter(self -> self.id().equals(group.self())).ifPresent(self -> startJobs(self));
             forgetOldest();
         }
     }
 
-    /** The group continues without this member and may run its jobs elsewhere, so all their processes here must end. */
-    private void killLocalJobs() {
-        if (!slots.isEmpty()) {
-            LOG.warn(
-                    "group={} this node is no longer in the group; stopping its jobs: {}",
-                    group.name(),
-                    slots.keySet());
-        }
-        tree.kill();
-        slots.values().forEach(JobSlot::cancel);
-        slots.clear();
-        shell.clear();
-        incarnation = group.self();
-    }
-
     /** Whether a slot is free again: the result of its job is in the table, or the job is no longer this member's. */
     private boolean isOver(String id, JobSlot slot) {
-        boolean isOpen = board.get(id)
-                .map(VersionedJob::job)
-                .filter(job ->
-                        job.state() == QUEUED && !slot.isRecordedIn(job) || job.state() == RUNNING && isOurs(job))
-                .isPresent();
+        boolean isOpen = board.get(id).filter(slot::isOpenIn).isPresent();
+        if (!isOpen && slot.hasProcesses()) {
+            LOG.warn(
+                    "group={} job={} is killed, because the group has given up its attempt at this member",
+                    group.name(),
+                    id);
+        }
         if (!isOpen) {
-            slot.cancel();
+            slot.kill("the attempt is over");
         }
         return !isOpen;
     }
 
+    /** An attempt belongs to a node, because it can outlast an incarnation. */
     private boolean isOurs(Job job) {
-        return job.attempt().filter(last -> last.member().equals(incarnation)).isPresent();
+        return job.attempt().filter(last -> last.member().name().equals(name)).isPresent();
     }
 
     private void follow(VersionedJob running, View view) {
         Job job = running.job();
+        Job.Attempt attempt = job.attempt().orElseThrow();
         JobSlot slot = slots.get(job.id());
-        if (isOurs(job) && slot != null) {
+        if (!isOurs(job)) {
+            if (absences.isLost(attempt.member(), attempt.token(), view)) {
+                change(running, JobLifecycle.orphaned(job, JobTable.now()), Optional.empty());
+            }
+        } else if (slot == null) {
+            record(running, endOf(job));
+        } else if (slot.hasBegun()
+                && JobLifecycle.isRunning(
+                        job, slot.job().attempt().orElseThrow().token())) {
             if (JobLifecycle.isCancelled(job)) {
                 slot.cancel();
             }
-            Job.Attempt attempt = job.attempt().orElseThrow();
-            attempt.slots().keySet().stream()
-                    .filter(member -> JobLifecycle.hasLeft(member, attempt.token() - table.tokenBase(), view))
-                    .forEach(member -> slot.interrupt("member " + member.name() + " left the group"));
-            if (slot.result().isPresent()) {
-                record(running, slot.result());
+            followRanks(slot, attempt, view);
+            slot.result().ifPresent(result -> record(running, result));
+        }
+    }
+
+    /** The end of an attempt of this node that has no slot: one of an earlier scheduler, or one whose request got no answer. */
+    private AttemptResult endOf(Job job) {
+        Job.Attempt attempt = job.attempt().orElseThrow();
+        Job.Attempt requested = unanswered.get(job.id());
+        if (requested != null
+                && requested.member().equals(attempt.member())
+                && requested.started().equals(attempt.started())) {
+            return AttemptResult.of(
+                    AttemptResult.Cause.DECLINED, "member " + name + " was cut off before it could start");
+        }
+        return context.folders()
+                .read(job)
+                .orElse(AttemptResult.of(AttemptResult.Cause.FAULT, "member " + name + " left the group"));
+    }
+
+    private void followRanks(JobSlot slot, Job.Attempt attempt, View view) {
+        for (MemberId member : attempt.slots().keySet()) {
+            if (member.name().equals(name)) {
+                continue;
+            } else if (absences.isLost(member, attempt.token(), view)) {
+                slot.interrupt("member " + member.name() + " left the group");
             }
-        } else if (isOurs(job)) {
-            // A job of this member without a slot was started by an earlier scheduler, which was stopped.
-            change(running, JobLifecycle.stopped(job, JobTable.now()), Optional.empty());
-        } else if (JobLifecycle.isOrphaned(job, view, table.tokenBase())) {
-            change(running, JobLifecycle.orphaned(job, JobTable.now()), Optional.empty());
+            view.member(member.name())
+                    .flatMap(table.offers()::of)
+                    .map(published -> published.offer().stopMillis())
+                    .filter(millis -> millis > 0)
+                    .ifPresent(millis -> slot.handOver(member.name(), Duration.ofMillis(millis)));
         }
     }
 
@@ -317,8 +386,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
      * Gives the free slots to the oldest jobs that may run here. A job with several ranks reserves them as they become free, so that later jobs can't
      * starve it. All members prefer the same job, so reservations can't deadlock.
      */
-    private void startJobs(Member self, View view) {
-        int total = refused ? 0 : capacity.slots();
+    private void startJobs(Member self) {
+        declines.beginRound();
+        Offers offers = progress.offers();
+        int total = refused || departure.stopMillis() > 0 ? 0 : capacity.slots();
         int free = total - usedSlots();
         Optional<Offer> published = table.offers().of(self).map(Published::offer);
         int promised = Math.max(
@@ -330,16 +401,17 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
             if (!checkDependencies(queued) || offer.reserved() > 0) {
                 continue;
             }
-            if (ranks == 1 && free > promised && mayAsk(queued) && mayRun(queued, self, view)) {
-                take(queued, Map.of(incarnation, 1), Transaction.builder());
+            if (ranks == 1 && free > promised && mayAsk(queued) && mayRun(queued, self, offers)) {
+                take(queued, Map.of(self.id(), 1), Transaction.builder());
                 free--;
             } else if (ranks > 1
                     && free > 0
-                    && (slots.containsKey(queued.id()) || mayAsk(queued) && mayRun(queued, self, view))) {
+                    && (slots.containsKey(queued.id()) || mayAsk(queued) && mayRun(queued, self, offers))) {
                 offer = new Offer(total, Math.min(free, ranks), queued.id(), queued.revision());
-                reserve(queued, view);
+                reserve(queued, self, offers);
             }
         }
+        offer = offer.with(departure.stopMillis(), declines.reasons());
         if (offering.isEmpty() && !published.equals(Optional.of(offer)) && table.tablesExist()) {
             publish(self, offer, published.filter(old -> reserved(old) > 0));
         }
@@ -354,7 +426,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                 + board.in(RUNNING).stream()
                         .map(VersionedJob::job)
                         .filter(job -> job.spec().ranks() > 1)
-                        .mapToInt(job -> JobLifecycle.slotsAt(job, incarnation))
+                        .mapToInt(job -> JobLifecycle.slotsAt(job, name))
                         .sum();
     }
 
@@ -363,11 +435,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     /** Takes the job once it has enough slots. Only an operator can, because the others have to run its commands. */
-    private void reserve(VersionedJob queued, View view) {
+    private void reserve(VersionedJob queued, Member self, Offers offers) {
         shell.expect(queued);
-        Offers offers = table.offers().in(view);
-        Map<MemberId, Integer> placement = offers.place(queued, incarnation);
-        if (!placement.isEmpty() && mayAsk(queued) && group.isOperator(incarnation.name())) {
+        Map<MemberId, Integer> placement = offers.place(queued, self.id());
+        if (!placement.isEmpty() && mayAsk(queued) && group.isOperator(name)) {
             take(queued, placement, offers.ifUnchanged(placement.keySet()));
         }
     }
@@ -406,10 +477,14 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         return !slots.containsKey(queued.id()) && !asked.contains(queued.revision());
     }
 
-    private boolean mayRun(VersionedJob queued, Member self, View view) {
-        return queued.job().spec().target().allows(self)
-                && progress.obstacle(queued.job()).isEmpty()
-                && isAuthorized(queued, view);
+    /** Other members run the files of a checkpoint, so only an operator may write one. */
+    private boolean mayRun(VersionedJob queued, Member self, Offers offers) {
+        JobSpec spec = queued.job().spec();
+        return spec.target().allows(self)
+                && (spec.checkpoint().isEmpty() || spec.ranks() > 1 || group.isOperator(name))
+                && isAuthorized(queued, group.view())
+                && !declines.declines(spec, progress.needs(queued.job()))
+                && progress.obstacle(queued.job(), offers).isEmpty();
     }
 
     /** A job that this member refuses stays queued, since the setting is local. */
@@ -443,21 +518,28 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
      * new revision of the job is the fencing token of the attempt.
      */
     private void take(VersionedJob queued, Map<MemberId, Integer> placement, Transaction.Builder conditions) {
-        Job mine = JobLifecycle.begun(queued.job(), incarnation, placement, JobTable.now());
-        JobSlot slot = new JobSlot(mine, context, thread);
+        MemberId self = placement.keySet().stream()
+                .filter(member -> member.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+        Job mine = JobLifecycle.begun(queued.job(), self, placement, JobTable.now());
+        JobSlot slot = new JobSlot(mine, context);
         slots.put(queued.id(), slot);
         var unused = change(queued, mine, Optional.empty(), conditions)
                 .thenAcceptAsync(
                         reply -> {
                             if (!(reply instanceof Outcome.Done<CommitResult> done)) {
                                 slots.remove(queued.id(), slot);
+                                if (reply instanceof Outcome.Unknown) {
+                                    unanswered.put(queued.id(), mine.attempt().orElseThrow());
+                                }
                                 if (mine.spec().ranks() > 1) {
                                     // An offer may have changed, rather than the job.
                                     asked.remove(queued.revision());
                                 }
                             } else if (slots.get(queued.id()) == slot) {
-                                var unusedToo =
-                                        slot.begin(done.value().revision()).thenRun(this::wake);
+                                var unusedToo = slot.begin(done.value().revision())
+                                        .thenAcceptAsync(result -> ended(mine, result), thread);
                             }
                             if (isAnswered(reply)) {
                                 wake();
@@ -466,26 +548,37 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                         thread);
     }
 
-    /** The state of a job after its attempt at this member. Without a result, the scheduler has stopped it. */
-    private Job after(VersionedJob running, Optional<JobSlot.Result> result) {
-        Job job = running.job();
-        Instant now = JobTable.now();
-        Job next = result.map(how -> how.interruption()
-                        .map(why -> JobLifecycle.interrupted(job, why, now))
-                        .orElseGet(() -> JobLifecycle.ended(job, how.status(), now)))
-                .orElseGet(() -> JobLifecycle.stopped(job, now));
+    private void ended(Job job, AttemptResult result) {
+        wake();
+        if (result.cause() == AttemptResult.Cause.DECLINED && departure.stopMillis() == 0) {
+            LOG.warn(
+                    "group={} job={} is given back: {}",
+                    group.name(),
+                    job.id(),
+                    result.status().why());
+            declines.failed(progress.needs(job), result.status().why().replaceFirst("^declined by \\S+ ", ""));
+        }
+    }
+
+    /** The state of a job after its attempt at this member. */
+    private Job after(VersionedJob running, AttemptResult result) {
+        Job next = result.next(running.job(), JobTable.now());
         return next.state() == QUEUED && !capacity.unprotected() && unprotected.includes(running)
-                ? JobLifecycle.lost(job, next.detail(), now)
+                ? JobLifecycle.lost(running.job(), next.detail(), JobTable.now())
                 : next;
     }
 
-    private static Optional<JobOutput> finalOutput(Job next, Optional<JobSlot.Result> result) {
-        return next.state().isFinal() ? result.map(how -> how.status().output()) : Optional.empty();
+    private static Optional<JobOutput> finalOutput(Job next, AttemptResult result) {
+        return next.state().isFinal() ? Optional.of(result.status().output()) : Optional.empty();
     }
 
-    private void record(VersionedJob running, Optional<JobSlot.Result> result) {
+    private Transaction.Builder keepFiles(Job next, AttemptResult result) {
+        return table.keepFiles(next, result, context.replicator().members());
+    }
+
+    private void record(VersionedJob running, AttemptResult result) {
         Job end = after(running, result);
-        var unused = change(running, end, finalOutput(end, result))
+        var unused = change(running, end, finalOutput(end, result), keepFiles(end, result))
                 .thenAcceptAsync(
                         reply -> {
                             if (reply.isRejected(DatabaseError.QUOTA)) {
@@ -495,7 +588,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                                         group.name(),
                                         running.id(),
                                         reply);
-                                change(running, end, Optional.empty());
+                                change(running, end, Optional.empty(), keepFiles(end, result));
                             }
                         },
                         thread);
@@ -536,26 +629,30 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         return reply.isDone() || reply.isRejected(DatabaseError.CONFLICT);
     }
 
-    /** Returns the output so far of a job that runs at this member. */
-    CompletableFuture<Optional<JobOutput>> output(String id) {
-        CompletableFuture<Optional<JobOutput>> output = CompletableFuture.supplyAsync(
-                () -> Optional.ofNullable(slots.get(id)).flatMap(JobSlot::output), thread);
-        // A closed thread drops its tasks.
-        return CompletableFuture.anyOf(output, stopped).thenApply(first -> output.getNow(Optional.empty()));
+    /** Returns the output so far of a job that runs at this member. Any thread. */
+    Optional<JobOutput> output(String id) {
+        return Optional.ofNullable(slots.get(id)).flatMap(JobSlot::output);
     }
 
-    /** Ends all jobs of this member, and reports that. If the group refuses the report, the next scheduler at this node makes it. */
+    /** Hands the jobs over, if that takes only seconds. If the group refuses the reports, the next scheduler at this node makes them. */
+    void handOverQuickly() {
+        handOver(Duration.ofSeconds(CLOSE_SECONDS));
+        Blocking.awaitUninterruptibly(departure.done(), TimeUnit.SECONDS.toNanos(CLOSE_SECONDS));
+    }
+
+    /** Kills the jobs that are left, and reports that. */
     @Override
     public void close() {
         shutDown(thread);
-        tree.kill();
+        slots.values().forEach(slot -> slot.handOver(name, Duration.ZERO));
+        Blocking.awaitUninterruptibly(shell.clear(), TimeUnit.SECONDS.toNanos(CLOSE_SECONDS));
         // If this fails because the member has left, its offer no longer counts anyway.
         var unused = table.offers().withdraw(group.self());
         shutDown(context.workers());
         if (thread.isTerminated()) {
             reportStopped();
         }
-        stopped.complete(null);
+        departure.done().complete(null);
     }
 
     private void shutDown(ExecutorService threads) {
@@ -574,7 +671,8 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         try {
             slots.forEach((id, slot) -> table.known(id)
                     .filter(known -> known.job().state() == RUNNING && isOurs(known.job()))
-                    .ifPresent(running -> reportStopped(running, slot.result())));
+                    .filter(known -> slot.isOpenIn(known) && !slot.hasProcesses())
+                    .ifPresent(running -> reportStopped(running, slot)));
         } catch (NotExecutedException e) {
             LOG.warn(
                     "group={} the scheduler can't report that it has ended its jobs {}: start it again",
@@ -584,17 +682,22 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         }
     }
 
-    private void reportStopped(VersionedJob running, Optional<JobSlot.Result> result) {
+    private void reportStopped(VersionedJob running, JobSlot slot) {
         Job job = running.job();
+        String why = "member " + name + " was stopped";
+        AttemptResult result = slot.result()
+                .orElse(AttemptResult.of(
+                        slot.hasBegun() ? AttemptResult.Cause.HAND_OVER : AttemptResult.Cause.DECLINED, why));
         Job next = after(running, result);
-        var unused = table.replace(running, next, finalOutput(next, result)).thenAccept(reply -> {
-            if (!isAnswered(reply)) {
-                LOG.warn(
-                        "group={} job={} was ended, but is listed as running until this node leaves or starts its scheduler again: {}",
-                        group.name(),
-                        job.id(),
-                        reply);
-            }
-        });
+        var unused = table.replace(running, next, finalOutput(next, result), keepFiles(next, result))
+                .thenAccept(reply -> {
+                    if (!isAnswered(reply)) {
+                        LOG.warn(
+                                "group={} job={} was ended, but is listed as running until this node leaves or starts its scheduler again: {}",
+                                group.name(),
+                                job.id(),
+                                reply);
+                    }
+                });
     }
 }

@@ -1,209 +1,244 @@
 package org.consort.scheduler.node;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.consort.Group;
-import org.consort.internal.FileTrees;
+import org.consort.NotExecutedException;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobOutput;
-import org.consort.scheduler.checkpoint.CheckpointDirectory.WrittenInPlaceException;
-import org.consort.scheduler.checkpoint.CheckpointFiles;
+import org.consort.scheduler.checkpoint.JobDirectory;
+import org.consort.scheduler.node.AttemptResult.Cause;
+import org.consort.scheduler.node.CheckpointRow.Manifest;
 import org.consort.scheduler.process.CommandProcess;
 import org.consort.scheduler.process.CommandProcess.Invocation;
+import org.consort.scheduler.process.Containment;
 import org.consort.scheduler.process.ExitStatus;
-import org.consort.scheduler.process.ProcessTree;
 import org.consort.spi.Blocking;
+import org.consort.spi.MalformedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An attempt whose command runs at this member, from the request for it until its result is in the table. Its methods are called on the thread of the
- * {@link JobRunner}. An attempt with checkpoints or ranks also has a worker thread, for everything that blocks.
+ * An attempt whose command runs at this member, from the request for it until its result is in the table. A worker thread restores the directory,
+ * runs the command and saves the directory. Thread-safe.
  */
 final class JobSlot {
 
     private static final Logger LOG = LoggerFactory.getLogger(JobSlot.class);
-    private static final long SHELL_POLL_MILLIS = 50;
     private static final String CANCELLED = "cancelled";
 
-    /**
-     * What the attempts of a member share.
-     *
-     * @param folder has a directory for each attempt that needs one
-     */
+    /** What the attempts of a member share. */
     record Context(
             Group group,
             JobTable table,
-            ProcessTree tree,
-            Path folder,
+            Containment containment,
+            AttemptFolders folders,
             CheckpointReplicator replicator,
             ExecutorService workers) {}
 
-    /**
-     * How an attempt has ended.
-     *
-     * @param interruption why the status does not count as the job's result, if so
-     */
-    record Result(ExitStatus status, Optional<String> interruption) {}
+    private record Stop(Cause cause, String why, Duration grace) {}
 
     private final Context context;
-    private final ScheduledExecutorService thread;
-    /** Completes with a reason when the command must end, or must not start. */
-    private final CompletableFuture<String> stop = new CompletableFuture<>();
 
-    private final CompletableFuture<Optional<String>> interruption = new CompletableFuture<>();
+    /** The first reason why the command must end, or must not start. */
+    private final CompletableFuture<Stop> stop = new CompletableFuture<>();
 
-    private Job job;
-    private Optional<CommandProcess> run = Optional.empty();
-    private Optional<Result> result = Optional.empty();
+    /** A lost member also voids an exit code. */
+    private final CompletableFuture<String> fault = new CompletableFuture<>();
 
-    JobSlot(Job requested, Context context, ScheduledExecutorService thread) {
+    private final CompletableFuture<CommandProcess> process = new CompletableFuture<>();
+    private final CompletableFuture<AttemptResult> result = new CompletableFuture<>();
+    private final long createdNanos = System.nanoTime();
+
+    /** When the attempt's processes are killed, counted from {@link #createdNanos}. */
+    private final AtomicLong killAfterNanos = new AtomicLong(Long.MAX_VALUE);
+
+    private volatile Optional<AttemptResult> known = Optional.empty();
+    private volatile Job job;
+    private volatile boolean hasBegun;
+
+    JobSlot(Job requested, Context context) {
         this.job = requested;
         this.context = context;
-        this.thread = thread;
     }
 
     Job job() {
         return job;
     }
 
-    /** Starts the attempt. Completes on the runner's thread when the command and all its processes have ended. */
-    CompletableFuture<Void> begin(long token) {
+    /** Starts the attempt. Completes when its processes have ended, and its files are saved. */
+    CompletableFuture<AttemptResult> begin(long token) {
         job = JobLifecycle.written(job, token);
-        CompletableFuture<Result> ended =
-                job.spec().ranks() == 1 && job.spec().checkpoint().isEmpty()
-                        ? start(Map.of()).thenApply(status -> new Result(status, Optional.empty()))
-                        : CompletableFuture.supplyAsync(
-                                () -> runIn(context.folder().resolve(String.valueOf(token))), context.workers());
-        return ended.exceptionally(
-                        error -> new Result(ExitStatus.because("could not be monitored: " + error), Optional.empty()))
-                .thenAcceptAsync(how -> result = Optional.of(how), thread);
-    }
-
-    private CompletableFuture<ExitStatus> start(Map<String, String> variables) {
-        if (stop.isDone()) {
-            return stop.thenApply(ExitStatus::because);
-        }
-        ProcessTree tree = context.tree()
-                .of(job.id())
-                .of(String.valueOf(job.attempt().orElseThrow().token()));
-        CompletableFuture<ExitStatus> ended = new CompletableFuture<>();
-        try {
-            CommandProcess process =
-                    CommandProcess.begin(job, new Invocation(job.spec().command(), variables), tree, ended);
-            run = Optional.of(process);
-            var unused = stop.thenAccept(process::end);
-        } catch (IOException e) {
-            ended.complete(ExitStatus.because("could not be started: " + e.getMessage()));
-        }
-        return ended;
-    }
-
-    /** Processes start only on the runner's thread, so that none starts after the runner has killed them all. */
-    private CompletableFuture<ExitStatus> startFromWorker(Map<String, String> variables) {
-        return CompletableFuture.completedFuture(variables).thenComposeAsync(this::start, thread);
-    }
-
-    private Result runIn(Path folder) {
-        try {
-            ExitStatus status = job.spec().ranks() == 1 ? runCommand(folder, Map.of()) : runWithRanks(folder);
-            return new Result(status, interruption.getNow(Optional.empty()));
-        } catch (IOException e) {
-            return new Result(
-                    ExitStatus.because("could not be started: " + CheckpointFiles.explain(e)), Optional.empty());
-        } catch (InterruptedException schedulerIsClosed) {
-            throw new CompletionException(schedulerIsClosed);
-        } finally {
-            cleanUp(folder);
-        }
-    }
-
-    static void cleanUp(Path folder) {
-        try {
-            FileTrees.delete(folder);
-        } catch (IOException e) {
-            LOG.warn("can't delete {}; the next start of the scheduler tries again", folder, e);
-        }
-    }
-
-    private ExitStatus runWithRanks(Path folder) throws IOException, InterruptedException {
-        RemoteShellClient shell = new RemoteShellClient(job, folder, context.group(), this::interrupt);
-        Map<String, String> variables = shell.prepare();
-        Future<?> polling = thread.scheduleWithFixedDelay(
-                () -> shell.forwardRequests(thread), 0, SHELL_POLL_MILLIS, TimeUnit.MILLISECONDS);
-        ExitStatus status;
-        try {
-            status = runCommand(folder, variables);
-        } finally {
-            polling.cancel(false);
-        }
-        shell.release();
-        return status;
-    }
-
-    private ExitStatus runCommand(Path folder, Map<String, String> variables) throws IOException, InterruptedException {
-        if (job.spec().checkpoint().isEmpty()) {
-            return await(startFromWorker(variables));
-        }
-        try (AttemptCheckpoints checkpoints =
-                new AttemptCheckpoints(job, folder, context.table().checkpoints(), context.replicator())) {
-            Map<String, String> all = new HashMap<>(variables);
-            checkpoints.restore(stop).ifPresentOrElse(all::putAll, () -> interrupt("no checkpoint could be restored"));
-            CompletableFuture<ExitStatus> ended = startFromWorker(all);
+        hasBegun = true;
+        context.workers().execute(() -> {
             try {
-                checkpoints.saveUntil(ended);
-                ExitStatus status = await(ended);
-                if (status.exitCode().orElse(-1) != 0 && !status.why().equals(CANCELLED)) {
-                    checkpoints.saveNewest();
+                result.complete(run());
+            } catch (InterruptedException | RuntimeException e) {
+                if (e instanceof RuntimeException) {
+                    LOG.error("job={} can't be watched, and is killed", job.id(), e);
                 }
-                return new ExitStatus(
-                        status.exitCode(), JobLifecycle.join(status.why(), checkpoints.origin()), status.output());
-            } catch (WrittenInPlaceException e) {
-                cancel();
-                return new ExitStatus(
-                        OptionalInt.empty(),
-                        CheckpointFiles.explain(e),
-                        await(ended).output());
+                kill("its scheduler has failed (" + e + ")");
+                running().ifPresent(command -> Blocking.join(command.ended()));
+                Stop first = Blocking.join(stop);
+                result.complete(known.orElse(
+                        process.isDone()
+                                ? AttemptResult.of(first.cause(), first.why())
+                                : AttemptResult.of(Cause.DECLINED, first.why())));
             }
-        }
-    }
-
-    private static ExitStatus await(CompletableFuture<ExitStatus> ended) throws InterruptedException {
-        Blocking.await(ended, Long.MAX_VALUE);
-        return Blocking.join(ended);
-    }
-
-    void cancel() {
-        stop.complete(CANCELLED);
-    }
-
-    /** Ends the attempt for a reason that is not the command's fault. Any thread may call this. */
-    void interrupt(String why) {
-        interruption.complete(Optional.of(why));
-        stop.complete(why);
-    }
-
-    /** Whether a queued job has this attempt behind it, rather than ahead. */
-    boolean isRecordedIn(Job queued) {
-        return result.isPresent() && JobLifecycle.starts(queued) >= JobLifecycle.starts(job);
-    }
-
-    /** Empty while the command or any of its processes is running. */
-    Optional<Result> result() {
+        });
         return result;
     }
 
+    private AttemptResult run() throws InterruptedException {
+        AttemptFiles files = new AttemptFiles(job, context);
+        Optional<RemoteShellClient> ranks = Optional.empty();
+        try {
+            Containment.Launcher launcher = context.containment().launcher();
+            Path scratch = Files.createDirectories(context.folders().of(job).resolve("scratch"));
+            Optional<Manifest> source = files.restore(stop);
+            Map<String, String> variables = Map.of();
+            if (job.spec().ranks() > 1) {
+                ranks = Optional.of(new RemoteShellClient(job, scratch, context.group(), this::interrupt));
+                variables = ranks.get().prepare(launcher.scratch(scratch), source, stop);
+            }
+            if (stop.isDone()) {
+                throw new CancellationException();
+            }
+            Path directory = context.folders().directory(job).path();
+            process.complete(CommandProcess.start(
+                    job, new Invocation(job.spec().command(), variables, directory, scratch), launcher));
+            return finish(files, follow(files, ranks));
+        } catch (IOException | NotExecutedException | MalformedException | CancellationException e) {
+            if (process.isDone()) {
+                throw new IllegalStateException(e);
+            }
+            String declined = "declined by " + context.group().self().name() + ": " + JobDirectory.explain(e);
+            return remember(AttemptResult.of(
+                    Cause.DECLINED, stop.isDone() ? Blocking.join(stop).why() : declined));
+        } finally {
+            ranks.ifPresent(RemoteShellClient::close);
+        }
+    }
+
+    /** Returns when all processes of the attempt have ended. */
+    private ExitStatus follow(AttemptFiles files, Optional<RemoteShellClient> ranks) throws InterruptedException {
+        CommandProcess command = Blocking.join(process);
+        var unused = stop.thenAccept(first -> command.end(first.why(), graceLeft()));
+        if (job.spec().checkpoint().isPresent()) {
+            files.saveWhileRunning(command);
+        }
+        Blocking.await(command.ended(), Long.MAX_VALUE);
+        if (ranks.isPresent()) {
+            ranks.get().release(fault, stop.isDone() ? graceLeft() : CommandProcess.GRACE);
+        }
+        return Blocking.join(command.ended());
+    }
+
+    /** Each step is remembered, because the node may stop during the next. */
+    private AttemptResult finish(AttemptFiles files, ExitStatus status) throws InterruptedException {
+        AttemptResult ended = classify(status, files.origin());
+        if (status.why().equals(CANCELLED)) {
+            return ended;
+        }
+        Job.State next = ended.next(job, JobTable.now()).state();
+        remember(next.isFinal() ? ended.unsaved(files.whereResultIs("")) : ended);
+        AttemptResult packed = next == Job.State.SUCCEEDED
+                ? ended
+                : files.packLastCheckpoint(ended, Blocking.join(process).wasGentle());
+        if (next.isFinal()) {
+            packed = files.packResult(packed, stop);
+        }
+        return remember(files.copy(remember(packed)));
+    }
+
+    private AttemptResult remember(AttemptResult latest) {
+        if (!known.equals(Optional.of(latest))) {
+            known = Optional.of(latest);
+            context.folders().write(job, latest);
+        }
+        return latest;
+    }
+
+    /** After SIGTERM, an exit code says nothing: many programs exit with 0 then. */
+    private AttemptResult classify(ExitStatus status, String origin) {
+        boolean isHandedOver = stop.isDone()
+                && Blocking.join(stop).cause() == Cause.HAND_OVER
+                && Blocking.join(stop).why().equals(status.why());
+        Cause cause = isHandedOver ? Cause.HAND_OVER : fault.isDone() ? Cause.FAULT : Cause.COMMAND;
+        String why = switch (cause) {
+            case COMMAND -> JobLifecycle.join(status.why(), origin);
+            case FAULT -> Blocking.join(fault);
+            default -> status.why();
+        };
+        return AttemptResult.of(cause, new ExitStatus(status.exitCode(), why, status.output()));
+    }
+
+    void cancel() {
+        stop(new Stop(Cause.COMMAND, CANCELLED, CommandProcess.GRACE));
+    }
+
+    /** Asks the command to exit, because a member is stopping. */
+    void handOver(String member, Duration grace) {
+        stop(new Stop(Cause.HAND_OVER, "member " + member + " was stopped", grace));
+    }
+
+    /** Ends the attempt because it has lost a member. */
+    void interrupt(String why) {
+        fault.complete(why);
+        stop(new Stop(Cause.FAULT, why, CommandProcess.GRACE));
+    }
+
+    /** Ends the attempt without SIGTERM. Another may be running, whose files on shared storage a last checkpoint would overwrite. */
+    void kill(String why) {
+        fault.complete(why);
+        stop(new Stop(Cause.FAULT, why, Duration.ZERO));
+    }
+
+    private void stop(Stop reason) {
+        killAfterNanos.accumulateAndGet(
+                System.nanoTime() - createdNanos + reason.grace().toNanos(), Math::min);
+        stop.complete(reason);
+        running().ifPresent(command -> command.end(Blocking.join(stop).why(), reason.grace()));
+    }
+
+    private Duration graceLeft() {
+        return Duration.ofNanos(Math.max(0, killAfterNanos.get() - (System.nanoTime() - createdNanos)));
+    }
+
+    private Optional<CommandProcess> running() {
+        return process.isDone() ? Optional.of(Blocking.join(process)) : Optional.empty();
+    }
+
+    /** Whether this version of the job has this attempt ahead of it, or is running it. */
+    boolean isOpenIn(VersionedJob known) {
+        long token = job.attempt().orElseThrow().token();
+        return !hasBegun || known.revision() < token || JobLifecycle.isRunning(known.job(), token);
+    }
+
+    /** Whether the group has given the job to this slot. */
+    boolean hasBegun() {
+        return hasBegun;
+    }
+
+    /** Whether any process of the command is running here. */
+    boolean hasProcesses() {
+        return running().filter(command -> !command.ended().isDone()).isPresent();
+    }
+
+    /** Empty until the attempt has ended. */
+    Optional<AttemptResult> result() {
+        return result.isDone() ? Optional.of(Blocking.join(result)) : Optional.empty();
+    }
+
     Optional<JobOutput> output() {
-        return run.map(CommandProcess::output);
+        return running().map(CommandProcess::output);
     }
 }

@@ -2,6 +2,7 @@ package org.consort.scheduler.node;
 
 import java.nio.ByteBuffer;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.Registration;
@@ -30,6 +32,7 @@ import org.consort.scheduler.Job;
 import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.SchedulerError;
+import org.consort.scheduler.node.CheckpointRow.Manifest;
 import org.consort.spi.Blocking;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,10 +126,18 @@ final class JobTable {
 
     /** Adds a job to the queue, unless it exists. */
     CompletableFuture<Job> submit(JobSpec spec) {
+        return submit(spec, Optional.empty());
+    }
+
+    /** The same with an input, whose upload was {@linkplain #beginUpload announced}. */
+    CompletableFuture<Job> submit(JobSpec spec, Optional<Manifest> input) {
         return transact(session -> {
             Optional<Job> there = job(session, spec.id());
             if (there.isPresent()) {
-                return there.filter(job -> job.spec().equals(spec))
+                boolean hasSameInput = session.get(SUBMISSIONS, AttemptRows.inputVoucher(spec.id()))
+                        .map(Row::text)
+                        .equals(input.map(each -> each.archive().sha256()));
+                return there.filter(job -> job.spec().equals(spec) && hasSameInput)
                         .orElseThrow(() -> new RejectedException(
                                 SchedulerError.ID_TAKEN,
                                 "a different job '" + spec.id() + "' already exists: choose another id"));
@@ -135,8 +146,44 @@ final class JobTable {
             spec.after().forEach(id -> hold(session, id));
             session.put(SUBMISSIONS, Key.of(spec.id()), JobText.digest(spec));
             AttemptRows.create(session, spec.id());
+            input.ifPresent(archive -> addInput(session, archive));
             return write(session, JobLifecycle.submitted(spec, now()));
         });
+    }
+
+    private static void addInput(TransactionContext session, Manifest input) {
+        String id = input.archive().job();
+        if (session.get(SUBMISSIONS, AttemptRows.upload(id))
+                .filter(row -> row.revision() == input.archive().token())
+                .isEmpty()) {
+            throw new RejectedException(
+                    SchedulerError.ID_TAKEN,
+                    "the input of job '" + id + "' was uploaded twice at once, or too slowly: try again");
+        }
+        AttemptRows.vouch(session, input);
+        session.put(
+                CheckpointTable.NAME,
+                Key.of(id),
+                CheckpointRow.EMPTY.with(input, List.of()).write());
+    }
+
+    /** Has the members keep an input that has no job yet, for some time or until {@link #endUpload}. Returns the token for its archive. */
+    CompletableFuture<Long> beginUpload(String id, Duration longest) {
+        Transaction announcement = Transaction.builder()
+                .put(SUBMISSIONS, AttemptRows.upload(id), new byte[0], longest)
+                .build();
+        return prepared()
+                .thenCompose(made -> Outcome.of(database.submit(announcement)))
+                .thenApply(reply -> DatabaseOutcomes.orThrow(reply).revision());
+    }
+
+    /** If this fails, the announcement expires. */
+    void endUpload(String id, long token) {
+        Key key = AttemptRows.upload(id);
+        var unused = database.submit(Transaction.builder()
+                .ifRevision(SUBMISSIONS, key, token)
+                .delete(SUBMISSIONS, key)
+                .build());
     }
 
     /**
@@ -155,11 +202,13 @@ final class JobTable {
         TableInfo info = database.tables().get(JOBS);
         if (info != null && (info.rows() >= MAX_JOBS || info.bytes() > info.quotaBytes() / 2)) {
             throw new RejectedException(
-                    SchedulerError.FULL, info.rows() + " jobs already use " + info.bytes() + " bytes: try again later");
+                    SchedulerError.FULL,
+                    info.rows() + " jobs already use " + info.bytes()
+                            + " bytes: try again later. Finished jobs with files stay until you cancel them");
         }
     }
 
-    /** Applies a transition to the current state of a job. If the job is finished then, its checkpoints are deleted. */
+    /** Applies a transition to the current state of a job. If the job is finished then, its archives are deleted. */
     CompletableFuture<Job> change(String id, UnaryOperator<Job> step) {
         return transact(session -> {
             Job job = job(session, id).orElseThrow(() -> missing(id));
@@ -184,7 +233,7 @@ final class JobTable {
             VersionedJob was, Job next, Optional<JobOutput> output, Transaction.Builder all) {
         Key key = Key.of(was.id());
         all.ifRevision(JOBS, key, was.revision()).put(JOBS, key, JobText.write(next));
-        if (next.state() == Job.State.SUCCEEDED || next.state() == Job.State.CANCELLED) {
+        if (next.state() == Job.State.SKIPPED || next.state() == Job.State.CANCELLED) {
             all.delete(CheckpointTable.NAME, key);
         }
         if (!JobLifecycle.mayStartAgain(next)) {
@@ -194,6 +243,25 @@ final class JobTable {
         }
         output.ifPresent(written -> all.put(OUTPUT, key, bytes(written)));
         return Outcome.of(database.submit(all.build()));
+    }
+
+    /** Begins the transaction that records the end of an attempt, with the archives that the job keeps. A success needs only its result. */
+    Transaction.Builder keepFiles(Job next, AttemptResult how, List<Member> members) {
+        Transaction.Builder all = Transaction.builder();
+        if (next.state() == Job.State.CANCELLED
+                || !next.state().isFinal() && how.archives().isEmpty()) {
+            return all;
+        }
+        CheckpointRow row = checkpoints().knownOrEmpty(next.id());
+        for (Manifest archive : how.archives()) {
+            row = row.with(archive, members);
+            all.put(SUBMISSIONS, AttemptRows.voucher(archive), AttemptRows.digest(archive));
+        }
+        CheckpointRow kept = next.state() == Job.State.SUCCEEDED && how.isSaved() ? row.onlyResult() : row;
+        // A row keeps the job from expiring, and so a result that is not saved from being deleted.
+        return kept.committed().isEmpty() && how.isSaved()
+                ? all.delete(CheckpointTable.NAME, Key.of(next.id()))
+                : all.put(CheckpointTable.NAME, Key.of(next.id()), kept.write());
     }
 
     /** Deletes jobs, if they have not changed. */

@@ -53,6 +53,7 @@ final class JobText {
             out.setProperty("attempt.token", String.valueOf(attempt.token()));
             out.setProperty("attempt.started", attempt.started().toString());
             out.setProperty("attempt.cancelled", String.valueOf(attempt.cancelled()));
+            out.setProperty("attempt.returned", String.valueOf(attempt.returned()));
             attempt.slots().forEach((member, slots) -> {
                 out.setProperty("attempt.slots." + member.name(), String.valueOf(slots));
                 out.setProperty("attempt.incarnations." + member.name(), String.valueOf(member.incarnation()));
@@ -131,7 +132,8 @@ final class JobText {
                 in.number("token", 0, 0, ANY),
                 instant(in, "started").orElse(Instant.EPOCH),
                 in.flag("cancelled", false),
-                slots);
+                slots,
+                in.flag("returned", false));
     }
 
     private static JobSpec readSpec(String id, Settings in) {

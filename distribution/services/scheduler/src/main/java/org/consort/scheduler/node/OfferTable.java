@@ -1,15 +1,18 @@
 package org.consort.scheduler.node;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.Outcome;
@@ -26,7 +29,7 @@ import org.consort.database.WatchListener;
 import org.consort.scheduler.JobSpec;
 
 /**
- * One row for each member with a scheduler: how many slots it has, and how many it keeps free for a job with several ranks. Such a job starts in one
+ * One row for each member with a scheduler: how many slots it has, which jobs it declines, and how many slots it keeps free for a job with several ranks. Such a job starts in one
  * transaction, on the condition that the offers which it uses are unchanged. So it gets all its slots or none. Thread-safe.
  */
 final class OfferTable {
@@ -34,10 +37,25 @@ final class OfferTable {
     static final String NAME = "scheduler.offers";
 
     private static final Pattern TEXT =
-            Pattern.compile("slots=(\\d{1,5}) reserved=(\\d{1,5}) job=(\\S*) revision=(\\d{1,18})");
+            Pattern.compile("slots=(\\d{1,5}) reserved=(\\d{1,5}) job=(\\S*) revision=(\\d{1,18}) stops=(\\d{1,18})");
+    private static final Pattern DECLINED = Pattern.compile("(?m)^declines (\\w+) (.*)");
 
-    /** The reservation lapses when the job no longer has this revision. */
-    record Offer(int slots, int reserved, String job, long revision) {
+    /**
+     * What a member has for jobs.
+     *
+     * @param revision the reservation lapses when the job no longer has it
+     * @param stopMillis if the member is stopping, how long its jobs have to exit; otherwise 0
+     * @param declined why it can't run jobs, by the {@linkplain Needs#key key} of what they need
+     */
+    record Offer(int slots, int reserved, String job, long revision, long stopMillis, Map<String, String> declined) {
+
+        Offer(int slots, int reserved, String job, long revision) {
+            this(slots, reserved, job, revision, 0, Map.of());
+        }
+
+        Offer with(long newStopMillis, Map<String, String> newDeclined) {
+            return new Offer(slots, reserved, job, revision, newStopMillis, newDeclined);
+        }
 
         static Offer none(int slots) {
             return new Offer(slots, 0, "", 0);
@@ -58,19 +76,35 @@ final class OfferTable {
             return all.stream().map(Published::member).toList();
         }
 
-        /** Why a job with several ranks could not start even if all slots were free. */
-        Optional<String> obstacle(JobSpec spec, Predicate<String> isOperator) {
+        /** Which members decline a job, and why; empty if none does. */
+        String declines(Needs needs) {
+            Map<String, List<String>> byReason = new TreeMap<>();
+            all.forEach(each -> Optional.ofNullable(each.offer().declined().get(needs.key()))
+                    .ifPresent(why -> byReason.computeIfAbsent(why, none -> new ArrayList<>())
+                            .add(each.member().name())));
+            return byReason.entrySet().stream()
+                    .map(each -> "declined by " + String.join(", ", each.getValue()) + ": " + each.getKey())
+                    .collect(Collectors.joining("; "));
+        }
+
+        /** Why a job with several ranks or with checkpoints could not start even if all slots were free. */
+        Optional<String> obstacle(JobSpec spec, Needs needs, Predicate<String> isOperator) {
             List<Published> eligible = all.stream()
-                    .filter(each -> each.offer().slots() > 0 && spec.target().allows(each.member()))
+                    .filter(each -> each.offer().slots() > 0
+                            && spec.target().allows(each.member())
+                            && !each.offer().declined().containsKey(needs.key()))
                     .toList();
             int slots = eligible.stream().mapToInt(each -> each.offer().slots()).sum();
-            if (slots < spec.ranks()) {
+            if (spec.ranks() == 1 && (slots == 0 || spec.checkpoint().isEmpty())) {
+                return Optional.empty();
+            } else if (slots < spec.ranks()) {
                 return Optional.of("needs " + spec.ranks() + " slots, but the members that may run it have " + slots);
             }
             return eligible.stream()
                             .anyMatch(each -> isOperator.test(each.member().name()))
                     ? Optional.empty()
-                    : Optional.of("needs a slot on a member in security.operators, which starts the other ranks");
+                    : Optional.of(
+                            "needs a slot on a member in security.operators, because other members run what it starts or saves");
         }
 
         /** Assigns the ranks to the first member and as few others as possible. Empty if they have not reserved enough slots. */
@@ -127,7 +161,12 @@ final class OfferTable {
                                 Integer.parseInt(text.group(1)),
                                 Integer.parseInt(text.group(2)),
                                 text.group(3),
-                                Long.parseLong(text.group(4))))
+                                Long.parseLong(text.group(4)),
+                                Long.parseLong(text.group(5)),
+                                DECLINED.matcher(row.text())
+                                        .results()
+                                        .collect(Collectors.toMap(
+                                                line -> line.group(1), line -> line.group(2), (one, other) -> one))))
                         .map(offer -> new Published(member, offer, row.revision())));
     }
 
@@ -135,10 +174,12 @@ final class OfferTable {
     CompletableFuture<Outcome<CommitResult>> publish(Member self, Offer offer, Optional<Offer> replaced) {
         Transaction.Builder write = Transaction.builder();
         replaced.ifPresent(old -> write.ifRevision(JobTable.JOBS, Key.of(old.job()), old.revision()));
-        String text = "slots=" + offer.slots() + " reserved=" + offer.reserved() + " job=" + offer.job() + " revision="
-                + offer.revision();
-        return Outcome.of(database.submit(write.put(NAME, Key.of(self.name()), text.getBytes(StandardCharsets.UTF_8))
-                .build()));
+        StringBuilder text = new StringBuilder("slots=" + offer.slots() + " reserved=" + offer.reserved() + " job="
+                + offer.job() + " revision=" + offer.revision() + " stops=" + offer.stopMillis());
+        offer.declined().forEach((key, why) -> text.append("\ndeclines " + key + " " + why));
+        return Outcome.of(database.submit(
+                write.put(NAME, Key.of(self.name()), text.toString().getBytes(StandardCharsets.UTF_8))
+                        .build()));
     }
 
     CompletableFuture<Long> withdraw(MemberId self) {

@@ -2,42 +2,50 @@ package org.consort.scheduler.node;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.consort.ConsortException;
 import org.consort.Group;
+import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.Messenger;
-import org.consort.internal.FileTrees;
+import org.consort.Outcome;
+import org.consort.internal.Daemons;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobSpec;
+import org.consort.scheduler.checkpoint.CheckpointTransfer;
+import org.consort.scheduler.checkpoint.JobDirectory;
+import org.consort.scheduler.node.CheckpointRow.Manifest;
+import org.consort.scheduler.process.CommandProcess;
 import org.consort.scheduler.process.ExitStatus;
+import org.consort.scheduler.process.Mailbox;
 import org.consort.spi.Blocking;
 import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
 
 /**
  * Lets the command of a job with several ranks start processes on the other members of its attempt. It provides a host file, and the script
- * {@code consort-rsh}, which {@code mpirun} uses instead of {@code ssh}. The script leaves its requests in a private directory, so it needs neither a
- * port nor credentials.
+ * {@code consort-rsh}, which {@code mpirun} uses instead of {@code ssh}. The script leaves its requests in a {@link Mailbox}, so it needs neither a
+ * port nor credentials. A request is repeated until it is answered, so the attempt survives a short exclusion of a member. Thread-safe.
  */
-final class RemoteShellClient {
+final class RemoteShellClient implements AutoCloseable {
 
-    private static final Duration UNLIMITED = Duration.ofDays(3650);
-    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(30);
+    private static final long RETRY_MILLIS = 250;
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** {@code mpirun} has to recognize its own host, and the name of a member need not be a host name. */
     private static final String FIRST_HOST = "localhost";
@@ -50,32 +58,72 @@ final class RemoteShellClient {
             [ $# -ge 2 ] || { echo 'usage: consort-rsh HOST COMMAND...' >&2; exit 255; }
             host=$1
             shift
-            call=$(mktemp -d "${0%/*}/../calls/XXXXXXXX") && mkfifo "$call/exit" && exec 3<>"$call/exit" &&
-                printf '%s\\n%s' "$host" "$*" >"$call/draft" && mv "$call/draft" "$call/request" &&
+            # The guard has to know all processes that write to this member's directory.
+            [ "$host" != localhost ] || exec /bin/sh -c "$*" </dev/null 2>&1
+            call=$(mktemp "${0%/*}/../calls/XXXXXXXX") && mkfifo "$call.exit" && exec 3<>"$call.exit" &&
+                printf '%s\\n%s' "$host" "$*" >"$call" && ln "$call" "$call.request" &&
                 read -r code <&3 || exit 255
-            cat "$call/output"
-            rm -r "$call"
+            cat "$call.output"
+            rm "$call" "$call.exit" "$call.output"
             exit "$code"
             """;
 
     private final Job job;
     private final Job.Attempt attempt;
+    private final List<MemberId> others;
     private final Path folder;
+    private final Group group;
     private final Messenger messenger;
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+    /** The numbers of the commands that have no answer yet. Used only by the thread that forwards them. */
+    private final TreeMap<Long, CompletableFuture<ByteBuffer>> pending = new TreeMap<>();
+
+    private long commands;
     private final Consumer<String> lost;
 
     /** {@code lost} gets the reason, on any thread, if the attempt can't use one of its members. */
     RemoteShellClient(Job job, Path folder, Group group, Consumer<String> lost) {
         this.job = job;
         this.attempt = job.attempt().orElseThrow();
+        this.others = attempt.slots().keySet().stream()
+                .filter(member -> !member.equals(attempt.member()))
+                .toList();
         this.folder = folder;
+        this.group = group;
         this.messenger = group.subject(RemoteShellServer.SUBJECT);
         this.lost = lost;
     }
 
-    /** Writes the files, and returns the variables for the command. */
-    Map<String, String> prepare() throws IOException {
-        Files.createDirectories(folder.resolve("calls"));
+    /**
+     * Has the other members restore the job's directory, unless the attempt is stopped first. Returns the variables for the command.
+     *
+     * @param visible where the command sees this client's folder
+     */
+    Map<String, String> prepare(Path visible, Optional<Manifest> source, CompletableFuture<?> stop)
+            throws IOException, InterruptedException {
+        Map<String, CompletableFuture<ByteBuffer>> replies = new TreeMap<>();
+        others.forEach(member -> replies.put(member.name(), ask(member, RemoteShellServer.prepare(job, source))));
+        for (Map.Entry<String, CompletableFuture<ByteBuffer>> reply : replies.entrySet()) {
+            Blocking.await(CompletableFuture.anyOf(reply.getValue(), stop), Long.MAX_VALUE);
+            ByteBuffer failure = stop.isDone() ? ByteBuffer.allocate(0) : CheckpointTransfer.await(reply.getValue());
+            if (failure.hasRemaining()) {
+                throw new IOException("member " + reply.getKey() + ": " + StandardCharsets.UTF_8.decode(failure));
+            }
+        }
+        // These are rejected as soon as a member no longer has the attempt.
+        others.forEach(member -> {
+            var unusedToo = ask(
+                    member,
+                    RemoteShellServer.request(job, RemoteShellServer.Type.WATCH).buffer());
+        });
+        Map<String, String> variables = writeFiles(visible);
+        Mailbox mailbox = new Mailbox(folder.resolve("calls"));
+        var unused = closed.thenRun(Daemons.start(() -> forwardUntilClosed(mailbox), "consort-job-shell")::interrupt);
+        return variables;
+    }
+
+    private Map<String, String> writeFiles(Path visible) throws IOException {
         Path bin = Files.createDirectories(folder.resolve("bin"));
         Files.setPosixFilePermissions(
                 Files.writeString(bin.resolve("consort-rsh"), SCRIPT), PosixFilePermissions.fromString("rwx------"));
@@ -83,7 +131,8 @@ final class RemoteShellClient {
         attempt.slots()
                 .forEach((member, slots) -> lines.add(
                         member.equals(attempt.member()) ? 0 : lines.size(), host(member) + " slots=" + slots));
-        String hosts = Files.write(folder.resolve("hosts"), lines).toString();
+        Files.write(folder.resolve("hosts"), lines);
+        String hosts = visible.resolve("hosts").toString();
 
         Map<String, String> variables = new HashMap<>(openMpi4(hosts));
         variables.putAll(openMpi5(hosts));
@@ -91,11 +140,13 @@ final class RemoteShellClient {
         variables.keySet().removeAll(own.keySet());
         variables.put("CONSORT_HOSTFILE", hosts);
         variables.put(
-                "PATH", bin + ":" + own.getOrDefault("PATH", System.getenv().getOrDefault("PATH", "/usr/bin:/bin")));
+                "PATH",
+                visible.resolve("bin") + ":"
+                        + own.getOrDefault("PATH", System.getenv().getOrDefault("PATH", "/usr/bin:/bin")));
         return variables;
     }
 
-    /** Only this member can start daemons, they must stay in the foreground, and a slot is not a particular core. */
+    /** Only this member can start daemons, they must stay in the foreground, and a slot is not a particular core. The end of a pause is no news. */
     private static Map<String, String> openMpi4(String hosts) {
         return Map.of(
                 "OMPI_MCA_orte_default_hostfile", hosts,
@@ -103,6 +154,7 @@ final class RemoteShellClient {
                 "OMPI_MCA_plm_rsh_agent", AGENT,
                 "OMPI_MCA_plm_rsh_no_tree_spawn", "1",
                 "OMPI_MCA_orte_leave_session_attached", "1",
+                "OMPI_MCA_ess_base_forward_signals", "SIGTSTP,SIGUSR1,SIGUSR2,SIGABRT,SIGALRM",
                 "OMPI_MCA_hwloc_base_binding_policy", "none");
     }
 
@@ -120,30 +172,40 @@ final class RemoteShellClient {
         return member.equals(attempt.member()) ? FIRST_HOST : member.name();
     }
 
-    /** Sends the script's new requests. Their replies are written on the executor. */
-    void forwardRequests(Executor executor) {
-        try {
-            for (Path call : FileTrees.list(folder.resolve("calls"))) {
-                Path request = call.resolve("request");
-                if (Files.exists(request)) {
-                    CompletableFuture<ByteBuffer> reply = forward(request);
-                    Files.delete(request);
-                    var unused = reply.thenAcceptAsync(bytes -> answer(call, bytes), executor);
+    /** Sends the script's new requests, and writes their replies. */
+    private void forwardUntilClosed(Mailbox mailbox) {
+        Map<String, CompletableFuture<ByteBuffer>> calls = new HashMap<>();
+        try (mailbox) {
+            while (!Blocking.awaitUninterruptibly(closed, POLL_NANOS)) {
+                mailbox.take(JobSpec.MAX_COMMAND_LENGTH + 1)
+                        .forEach((name, request) -> calls.put(name, forward(request)));
+                for (String name : List.copyOf(calls.keySet())) {
+                    CompletableFuture<ByteBuffer> reply = Objects.requireNonNull(calls.get(name));
+                    if (reply.isDone() && !reply.isCompletedExceptionally()) {
+                        ByteReader in = ByteReader.of(Blocking.join(reply));
+                        mailbox.answer(name, in.getInt(), in.getRestView());
+                        calls.remove(name);
+                    }
                 }
             }
-        } catch (IOException e) {
+        } catch (IOException | MalformedException e) {
             failed(attempt.member(), e);
         }
     }
 
-    private CompletableFuture<ByteBuffer> forward(Path request) throws IOException {
-        if (Files.size(request) > JobSpec.MAX_COMMAND_LENGTH) {
+    private CompletableFuture<ByteBuffer> forward(byte[] request) {
+        if (request.length > JobSpec.MAX_COMMAND_LENGTH) {
             return refusal("the command has more than " + JobSpec.MAX_COMMAND_LENGTH + " bytes: use a script");
         }
-        String[] parts = new String(Files.readAllBytes(request), StandardCharsets.UTF_8).split("\n", 2);
-        for (MemberId member : attempt.slots().keySet()) {
-            if (parts.length == 2 && host(member).equals(parts[0])) {
-                return ask(member, Optional.of(parts[1]), UNLIMITED);
+        String[] parts = new String(request, StandardCharsets.UTF_8).split("\n", 2);
+        for (MemberId member : others) {
+            if (parts.length == 2 && member.name().equals(parts[0])) {
+                pending.values().removeIf(CompletableFuture::isDone);
+                long number = ++commands;
+                long oldest = pending.isEmpty() ? number : pending.firstKey();
+                CompletableFuture<ByteBuffer> reply = ask(member, RemoteShellServer.run(job, number, oldest, parts[1]));
+                pending.put(number, reply);
+                return reply;
             }
         }
         return refusal("'" + parts[0] + "' is not in $CONSORT_HOSTFILE");
@@ -153,44 +215,73 @@ final class RemoteShellClient {
         return CompletableFuture.completedFuture(RemoteShellServer.reply(ExitStatus.because(why)));
     }
 
-    private void answer(Path call, ByteBuffer reply) {
-        // Opening a named pipe only for writing would block if the script was killed.
-        try (FileChannel exit =
-                FileChannel.open(call.resolve("exit"), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            ByteReader in = ByteReader.of(reply);
-            int code = in.getInt();
-            Files.write(call.resolve("output"), in.getRaw(in.remaining()));
-            exit.write(StandardCharsets.US_ASCII.encode(code + "\n"));
-        } catch (IOException | MalformedException e) {
-            failed(attempt.member(), e);
-        }
-    }
-
     /**
      * Ends the attempt's processes on all members. This also finds out whether they were all there until the end: {@code mpirun} may notice a dead
      * member before the group does, and its exit code must then not count as the job's result.
+     *
+     * @param fault completes when a member is lost. The others then have a few more seconds
+     * @param grace how long their processes have to exit
      */
-    void release() throws InterruptedException {
-        Blocking.await(
-                CompletableFuture.allOf(attempt.slots().keySet().stream()
-                        .map(member -> ask(member, Optional.empty(), RELEASE_TIMEOUT))
-                        .toArray(CompletableFuture<?>[]::new)),
-                Long.MAX_VALUE);
+    void release(CompletableFuture<?> fault, Duration grace) throws InterruptedException {
+        CompletableFuture<?> all = CompletableFuture.allOf(others.stream()
+                .filter(member ->
+                        !fault.isDone() || group.view().member(member.name()).isPresent())
+                .map(member -> ask(
+                        member,
+                        RemoteShellServer.request(job, RemoteShellServer.Type.RELEASE)
+                                .putLong(grace.toMillis())
+                                .buffer()))
+                .toArray(CompletableFuture<?>[]::new));
+        Blocking.await(CompletableFuture.anyOf(all, fault), Long.MAX_VALUE);
+        Blocking.await(all, CommandProcess.GRACE.multipliedBy(2).toNanos());
     }
 
-    private CompletableFuture<ByteBuffer> ask(MemberId member, Optional<String> line, Duration timeout) {
-        return messenger
-                .to(member)
-                .ask(RemoteShellServer.request(job, line), timeout)
-                .whenComplete((reply, failure) -> {
-                    if (failure != null) {
+    /** Fails only if the member rejects the request. */
+    private CompletableFuture<ByteBuffer> ask(MemberId member, ByteBuffer request) {
+        CompletableFuture<ByteBuffer> reply = new CompletableFuture<>();
+        ask(member, request, reply);
+        return reply;
+    }
+
+    private void ask(MemberId member, ByteBuffer request, CompletableFuture<ByteBuffer> reply) {
+        if (closed.isDone()) {
+            return;
+        }
+        MemberId now = group.view().member(member.name()).map(Member::id).orElse(member);
+        var unused = Outcome.of(messenger.to(now).ask(request.duplicate(), ASK_TIMEOUT))
+                .thenAccept(outcome -> {
+                    if (outcome instanceof Outcome.Done<ByteBuffer> done) {
+                        reply.complete(done.value());
+                    } else if (outcome instanceof Outcome.Rejected<ByteBuffer> rejected) {
+                        failed(member, rejected.exception());
+                        reply.completeExceptionally(rejected.exception());
+                    } else if (hasNoScheduler(now, outcome)) {
+                        IOException failure = new IOException("its scheduler was stopped");
                         failed(member, failure);
+                        reply.completeExceptionally(failure);
+                    } else {
+                        CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+                                .execute(() -> ask(member, request, reply));
                     }
                 });
     }
 
-    private void failed(MemberId member, Throwable why) {
-        lost.accept("the ranks on member " + member.name() + " were lost ("
-                + (why instanceof ConsortException known ? known.detail() : why.toString()) + ")");
+    /** The reason is the same for a member that is not in the view. One that has rejoined keeps its receivers. */
+    private boolean hasNoScheduler(MemberId member, Outcome<ByteBuffer> outcome) {
+        return outcome instanceof Outcome.NotExecuted<?> refusal
+                && refusal.reason() == Outcome.Reason.NO_SUCH_TARGET
+                && group.view().contains(member);
+    }
+
+    private void failed(MemberId member, Exception why) {
+        if (!closed.isDone()) {
+            lost.accept("the ranks on member " + member.name() + " were lost ("
+                    + (why instanceof ConsortException known ? known.detail() : JobDirectory.explain(why)) + ")");
+        }
+    }
+
+    @Override
+    public void close() {
+        closed.complete(null);
     }
 }

@@ -5,25 +5,35 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import org.consort.DirectMessage;
-import org.consort.MemberId;
 import org.consort.scheduler.Job;
+import org.consort.scheduler.checkpoint.JobDirectory;
+import org.consort.scheduler.node.CheckpointRow.Manifest;
 import org.consort.scheduler.process.CommandProcess;
 import org.consort.scheduler.process.CommandProcess.Invocation;
+import org.consort.scheduler.process.Containment;
 import org.consort.scheduler.process.ExitStatus;
-import org.consort.scheduler.process.ProcessTree;
+import org.consort.spi.Blocking;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the commands of a {@link RemoteShellClient} in the slots that this member has reserved for its job. It uses the job as it was when this member
- * checked its submitter, because any member can rewrite the row. Runs on the thread of the {@link JobRunner}.
+ * checked its submitter, because any member can rewrite the row. A repeated request is executed only once. Runs on the thread of the
+ * {@link JobRunner}.
  */
 final class RemoteShellServer {
 
@@ -33,65 +43,147 @@ final class RemoteShellServer {
     static final int FAILURE = 255;
 
     private static final int MAX_COMMANDS = 1024;
+    private static final String NO_SLOT = "it has no slot for this attempt";
 
-    private record Reservation(VersionedJob queued, Map<CommandProcess, CompletableFuture<ExitStatus>> commands) {
+    /** A request has the job's id, the attempt's token, and its type. */
+    enum Type {
+        /** Restores an archive, if there is one. The reply is empty, or says why that has failed. */
+        PREPARE,
+        /** Is never answered, but rejected when the attempt ends here. */
+        WATCH,
+        /** Runs a line. The reply has the exit code and the output. */
+        RUN,
+        /** Ends all commands, within some milliseconds. */
+        RELEASE
+    }
 
-        int attempt() {
-            return JobLifecycle.starts(queued.job()) + 1;
+    /** The execution of a request. Only its latest repetition gets the reply. */
+    private static final class Call {
+
+        private final CompletableFuture<ByteBuffer> reply;
+        private final AtomicReference<@Nullable DirectMessage> request = new AtomicReference<>();
+
+        Call(CompletableFuture<ByteBuffer> reply) {
+            this.reply = reply;
+            var unused = reply.whenComplete((bytes, failure) -> answer());
         }
 
-        CompletableFuture<Void> endCommands() {
-            commands.keySet().forEach(command -> command.end("its attempt has ended"));
-            return CompletableFuture.allOf(commands.values().toArray(CompletableFuture<?>[]::new));
+        void repeat(DirectMessage latest) {
+            // The sender has given the earlier one up, so it ignores this.
+            Optional.ofNullable(request.getAndSet(latest)).ifPresent(earlier -> earlier.reject("it was repeated"));
+            if (reply.isDone()) {
+                answer();
+            }
+        }
+
+        private void answer() {
+            DirectMessage latest = request.getAndSet(null);
+            if (latest != null && reply.isCompletedExceptionally()) {
+                latest.reject(NO_SLOT);
+            } else if (latest != null) {
+                latest.reply(Blocking.join(reply));
+            }
         }
     }
 
-    private final ProcessTree tree;
-    private final Path folder;
+    private static final class Reservation {
+
+        final VersionedJob queued;
+        final Map<Type, Call> steps = new EnumMap<>(Type.class);
+        final TreeMap<Long, Call> commands = new TreeMap<>();
+
+        /** Completes with the grace period when the commands must end. */
+        final CompletableFuture<Duration> end = new CompletableFuture<>();
+
+        final Set<CommandProcess> processes = ConcurrentHashMap.newKeySet();
+
+        /** Of the attempt; 0 until it is known. */
+        long token;
+
+        /** The client has the replies to all commands before this one. */
+        long oldestCommand;
+
+        Reservation(VersionedJob queued) {
+            this.queued = queued;
+        }
+
+        CompletableFuture<Void> endCommands(Duration grace) {
+            end.complete(grace);
+            processes.forEach(process -> process.end("its attempt has ended", grace));
+            return CompletableFuture.allOf(
+                    commands.values().stream().map(call -> call.reply).toArray(CompletableFuture<?>[]::new));
+        }
+
+        CompletableFuture<Void> giveUp(Duration grace) {
+            steps.values().forEach(call -> call.reply.cancel(false));
+            return endCommands(grace);
+        }
+    }
+
+    private final JobSlot.Context context;
     private final Map<String, Reservation> reservations = new HashMap<>();
-    private long started;
 
-    RemoteShellServer(ProcessTree tree, Path folder) {
-        this.tree = tree;
-        this.folder = folder;
+    RemoteShellServer(JobSlot.Context context) {
+        this.context = context;
     }
 
-    /** A request to run a line, whose reply has the exit code and the output. Without a line, it ends all commands of the attempt. */
-    static ByteBuffer request(Job job, Optional<String> line) {
-        Job.Attempt attempt = job.attempt().orElseThrow();
-        ByteWriter out =
-                new ByteWriter().putText(job.id()).putInt(attempt.number()).putLong(attempt.token());
-        line.ifPresent(out::putText);
-        return ByteBuffer.wrap(out.toBytes());
+    static ByteWriter request(Job job, Type type) {
+        return new ByteWriter()
+                .putText(job.id())
+                .putLong(job.attempt().orElseThrow().token())
+                .putByte(type.ordinal());
+    }
+
+    static ByteBuffer prepare(Job job, Optional<Manifest> source) {
+        ByteWriter out = request(job, Type.PREPARE);
+        source.ifPresent(archive -> archive.write(out));
+        return out.buffer();
+    }
+
+    static ByteBuffer run(Job job, long number, long oldestUnanswered, String line) {
+        return request(job, Type.RUN)
+                .putLong(number)
+                .putLong(oldestUnanswered)
+                .putText(line)
+                .buffer();
     }
 
     /** Accepts commands for the next attempt of a job. They may arrive before this member has seen it start. */
     void expect(VersionedJob queued) {
-        reservations.putIfAbsent(queued.id(), new Reservation(queued, new HashMap<>()));
+        reservations.putIfAbsent(queued.id(), new Reservation(queued));
     }
 
-    /** Ends the commands of attempts that are over. */
-    void retain(JobBoard board, MemberId self) {
+    /** Kills the commands of attempts that are over. */
+    void retain(JobBoard board, String self) {
         reservations.values().removeIf(each -> {
-            boolean isOver = board.get(each.queued().id())
-                    .filter(now -> now.revision() == each.queued().revision()
-                            || JobLifecycle.slotsAt(now.job(), self) > 0
-                                    && JobLifecycle.starts(now.job()) == each.attempt())
+            Optional<VersionedJob> now = board.get(each.queued.id());
+            if (now.isPresent()
+                    && each.token == 0
+                    && JobLifecycle.slotsAt(now.get().job(), self) > 0) {
+                each.token = now.get().job().attempt().orElseThrow().token();
+            }
+            boolean isOver = now.filter(job ->
+                            job.revision() == each.queued.revision() || JobLifecycle.isRunning(job.job(), each.token))
                     .isEmpty();
             if (isOver) {
-                var unused = each.endCommands();
+                var unused = each.giveUp(Duration.ZERO);
             }
             return isOver;
         });
     }
 
-    boolean isIdle() {
-        return reservations.isEmpty();
+    /** The jobs that have reserved slots here, or use them. */
+    Set<String> jobs() {
+        return Set.copyOf(reservations.keySet());
     }
 
-    /** Forgets all jobs, after their processes were killed. */
-    void clear() {
+    /** Kills all commands, and forgets their jobs. Completes when they have ended. */
+    CompletableFuture<Void> clear() {
+        CompletableFuture<Void> ended = CompletableFuture.allOf(reservations.values().stream()
+                .map(each -> each.giveUp(Duration.ZERO))
+                .toArray(CompletableFuture<?>[]::new));
         reservations.clear();
+        return ended;
     }
 
     /** Answers a member that may have commands run here. */
@@ -99,47 +191,106 @@ final class RemoteShellServer {
         try {
             ByteReader in = ByteReader.of(request.payload());
             Reservation reservation = reservations.get(in.getText());
-            if (reservation == null || reservation.attempt() != in.getInt()) {
-                request.reject("it has no slot for this attempt");
+            long token = in.getCounter();
+            if (reservation == null
+                    || token <= reservation.queued.revision()
+                    || reservation.token != 0 && reservation.token != token) {
+                request.reject(NO_SLOT);
                 return;
             }
+            reservation.token = token;
             Job job = JobLifecycle.written(
-                    JobLifecycle.begun(reservation.queued().job(), request.sender(), JobTable.now()), in.getLong());
-            CompletableFuture<ByteBuffer> reply = in.hasRemaining()
-                    ? run(reservation, job, in.getText()).thenApply(RemoteShellServer::reply)
-                    : reservation.endCommands().thenApply(ended -> ByteBuffer.allocate(0));
-            var unused = reply.whenComplete((bytes, failure) -> {
-                if (failure == null) {
-                    request.reply(bytes);
-                } else {
-                    request.reject(failure.toString());
-                }
-            });
+                    JobLifecycle.begun(reservation.queued.job(), request.sender(), JobTable.now()), token);
+            Type type = in.getEnum(Type.values());
+            Call call = type == Type.RUN
+                    ? command(reservation, job, in)
+                    : reservation.steps.computeIfAbsent(type, first -> new Call(step(reservation, job, type, in)));
+            call.repeat(request);
         } catch (MalformedException e) {
             request.reject(e.getMessage());
         }
     }
 
-    private CompletableFuture<ExitStatus> run(Reservation reservation, Job job, String line) {
-        String name = "shell-" + ++started;
-        CompletableFuture<ExitStatus> ended = new CompletableFuture<>();
-        reservation.commands().values().removeIf(CompletableFuture::isDone);
+    private CompletableFuture<ByteBuffer> step(Reservation reservation, Job job, Type type, ByteReader in) {
+        if (type == Type.PREPARE) {
+            Optional<Manifest> source = in.hasRemaining() ? Optional.of(Manifest.read(in)) : Optional.empty();
+            return CompletableFuture.supplyAsync(
+                    () -> StandardCharsets.UTF_8.encode(restore(job, source)), context.workers());
+        }
+        return type == Type.RELEASE
+                ? reservation
+                        .endCommands(Duration.ofMillis(in.getLong(0, Integer.MAX_VALUE)))
+                        .thenApply(ended -> ByteBuffer.allocate(0))
+                : new CompletableFuture<>();
+    }
+
+    /** Returns why it has failed, or an empty text. */
+    private String restore(Job job, Optional<Manifest> source) {
+        JobDirectory directory = context.folders().directory(job);
         try {
-            if (reservation.commands().size() >= MAX_COMMANDS) {
-                throw new IOException("the job already runs " + MAX_COMMANDS + " commands on this member");
+            Files.createDirectories(directory.path());
+            if (source.isPresent()) {
+                directory.restore(out -> context.replicator().read(source.get(), out));
             }
+            return "";
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            return JobDirectory.explain(e);
+        }
+    }
+
+    private Call command(Reservation reservation, Job job, ByteReader in) {
+        long number = in.getCounter();
+        reservation.oldestCommand = Math.max(reservation.oldestCommand, in.getCounter());
+        String line = in.getText();
+        reservation.commands.headMap(reservation.oldestCommand).values().removeIf(call -> call.reply.isDone());
+        Call known = reservation.commands.get(number);
+        if (known != null) {
+            return known;
+        } else if (number < reservation.oldestCommand || reservation.end.isDone()) {
+            return refusal("its attempt has ended");
+        }
+        boolean isFull = reservation.commands.values().stream()
+                        .filter(call -> !call.reply.isDone())
+                        .count()
+                >= MAX_COMMANDS;
+        Call call = isFull
+                ? refusal("the job already runs " + MAX_COMMANDS + " commands on this member")
+                : new Call(CompletableFuture.supplyAsync(
+                        () -> reply(run(reservation, job, number, line)), context.workers()));
+        reservation.commands.put(number, call);
+        return call;
+    }
+
+    private static Call refusal(String why) {
+        return new Call(CompletableFuture.completedFuture(reply(ExitStatus.because(why))));
+    }
+
+    private ExitStatus run(Reservation reservation, Job job, long number, String line) {
+        Path scratch = context.folders().of(job).resolve("scratch-" + number);
+        try {
+            Containment.Launcher launcher = context.containment().launcher();
             // Daemons of Open MPI crash if two on one host share their session directory.
-            String session = Files.createDirectories(folder.resolve(name)).toString();
+            String session = launcher.scratch(Files.createDirectories(scratch))
+                    .resolve("tmp")
+                    .toString();
             Invocation shell = new Invocation(
                     List.of("/bin/sh", "-c", line),
-                    Map.of("OMPI_MCA_orte_tmpdir_base", session, "PRTE_MCA_prte_tmpdir_base", session));
-            CommandProcess command =
-                    CommandProcess.begin(job, shell, tree.of(job.id()).of(name), ended);
-            reservation.commands().put(command, ended);
-        } catch (IOException e) {
-            ended.complete(ExitStatus.because("could not be started: " + e.getMessage()));
+                    Map.of("OMPI_MCA_orte_tmpdir_base", session, "PRTE_MCA_prte_tmpdir_base", session),
+                    context.folders().directory(job).path(),
+                    scratch);
+            CommandProcess command = CommandProcess.start(job, shell, launcher);
+            reservation.processes.add(command);
+            if (reservation.end.isDone()) {
+                command.end("its attempt has ended", Blocking.join(reservation.end));
+            }
+            ExitStatus status = Blocking.join(command.ended());
+            reservation.processes.remove(command);
+            return status;
+        } catch (IOException | InterruptedException e) {
+            return ExitStatus.because(JobDirectory.explain(e));
+        } finally {
+            AttemptFolders.delete(scratch);
         }
-        return ended.whenComplete((status, failure) -> JobSlot.cleanUp(folder.resolve(name)));
     }
 
     static ByteBuffer reply(ExitStatus status) {

@@ -1,19 +1,30 @@
 package org.consort.scheduler.node;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
+import org.consort.OutcomeUnknownException;
+import org.consort.RejectedException;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.Scheduler;
 import org.consort.scheduler.SchedulerError;
+import org.consort.scheduler.checkpoint.JobDirectory;
+import org.consort.scheduler.node.CheckpointRow.Manifest;
+import org.consort.scheduler.node.OfferTable.Offers;
+import org.consort.spi.MalformedException;
 import org.consort.spi.ValueFuture;
 
 /** The API for users. It writes submissions and cancellations to the table, where the {@link JobRunner} of each member finds them. */
@@ -25,22 +36,99 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
     private final JobProgress progress;
     private final Set<CompletableFuture<Job>> waiting = ConcurrentHashMap.newKeySet();
 
-    SchedulerApi(JobTable table, JobRunner runner, Group group) {
-        this.table = table;
+    private final JobSlot.Context context;
+    private volatile long inputBytes;
+
+    SchedulerApi(JobSlot.Context context, JobRunner runner) {
+        this.context = context;
+        this.table = context.table();
         this.runner = runner;
-        this.group = group;
+        this.group = context.group();
         this.progress = new JobProgress(group, table);
+    }
+
+    void limitInput(long bytes) {
+        inputBytes = bytes;
     }
 
     @Override
     public CompletableFuture<Job> submit(JobSpec spec) {
-        // The members check this too. Here the submitter learns of it.
+        return asOperator(() -> table.submit(spec));
+    }
+
+    @Override
+    public CompletableFuture<Job> submit(JobSpec spec, InputStream input) {
+        if (spec.directory().isPresent()) {
+            throw new IllegalArgumentException("a job in a shared directory takes no input: copy the files there");
+        }
+        return asOperator(() -> onWorker(new InputUpload(context, spec, input, inputLimitBytes())::submit));
+    }
+
+    /** The members check this too. Here the submitter learns of it. */
+    private CompletableFuture<Job> asOperator(Supplier<CompletableFuture<Job>> submission) {
         if (!group.isOperator(group.self().name())) {
             return ValueFuture.failed(new Outcome.Rejected<>(
                     SchedulerError.NOT_ALLOWED,
                     "'" + group.self().name() + "' is not in security.operators: submit the job at a member that is"));
         }
-        return guarded(table.submit(spec));
+        return guarded(submission.get());
+    }
+
+    /** An input is unpacked once, to check it. */
+    @Override
+    public long inputLimitBytes() {
+        return Math.max(0, Math.min(inputBytes, context.replicator().store().freeBytes() / 2));
+    }
+
+    @Override
+    public CompletableFuture<Void> fetch(String id, String sha256, OutputStream out) {
+        // The read brings this member's replica up to date.
+        return guarded(table.job(JobSpec.checkId(id))
+                .thenCompose(job -> onWorker(() -> read(job.orElseThrow(() -> JobTable.missing(id)), sha256, out)))
+                .thenAccept(job -> {}));
+    }
+
+    private Job read(Job job, String sha256, OutputStream out) throws InterruptedException {
+        try {
+            Manifest archive = table.checkpoints().known(job.id()).committed().stream()
+                    .filter(each -> each.archive().sha256().equals(sha256))
+                    .findFirst()
+                    .orElseThrow(() -> new IOException("it was replaced or deleted"));
+            context.replicator().read(archive, out);
+            return job;
+        } catch (IOException | MalformedException e) {
+            throw new RejectedException(
+                    SchedulerError.NO_ARCHIVE,
+                    "can't read the archive of job '" + job.id() + "': " + JobDirectory.explain(e));
+        }
+    }
+
+    private interface Task {
+        Job run() throws InterruptedException;
+    }
+
+    private CompletableFuture<Job> onWorker(Task task) {
+        CompletableFuture<Job> result = new CompletableFuture<>();
+        try {
+            context.workers().execute(() -> {
+                try {
+                    result.complete(task.run());
+                } catch (InterruptedException e) {
+                    result.completeExceptionally(
+                            new OutcomeUnknownException("the scheduler of this node was closed during the request"));
+                } catch (RuntimeException e) {
+                    result.completeExceptionally(e);
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            result.completeExceptionally(closed());
+        }
+        return result;
+    }
+
+    private static NotExecutedException closed() {
+        return new NotExecutedException(
+                Outcome.Reason.NO_SUCH_TARGET, "the scheduler of this node is closed; use another node");
     }
 
     @Override
@@ -70,18 +158,19 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
 
     @Override
     public CompletableFuture<List<Job>> jobs() {
-        return guarded(table.jobs())
-                .thenApply(all -> all.stream()
-                        .map(VersionedJob::job)
-                        .map(progress::describe)
-                        .sorted(Comparator.comparing(Job::index))
-                        .toList());
+        return guarded(table.jobs()).thenApply(all -> {
+            Offers offers = progress.offers();
+            return all.stream()
+                    .map(each -> progress.describe(each.job(), offers))
+                    .sorted(Comparator.comparing(Job::index))
+                    .toList();
+        });
     }
 
     @Override
     public CompletableFuture<Optional<JobOutput>> output(String id) {
-        return guarded(runner.output(JobSpec.checkId(id)))
-                .thenCompose(here -> here.isPresent() ? CompletableFuture.completedFuture(here) : table.output(id));
+        Optional<JobOutput> here = runner.output(JobSpec.checkId(id));
+        return guarded(here.isPresent() ? CompletableFuture.completedFuture(here) : table.output(id));
     }
 
     /** Like all futures of the group, it throws if a callback waits for it, which would never end. */
@@ -98,7 +187,6 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
     /** Fails the futures of callers that wait for a job. */
     @Override
     public void close() {
-        waiting.forEach(end -> end.completeExceptionally(new NotExecutedException(
-                Outcome.Reason.NO_SUCH_TARGET, "the scheduler of this node is closed; use another node")));
+        waiting.forEach(end -> end.completeExceptionally(closed()));
     }
 }

@@ -2,11 +2,20 @@ package org.consort.scheduler.node;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Dictionary;
+import java.util.HashSet;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.internal.osgi.ComponentStatus;
 import org.consort.internal.osgi.ConfigurationVersion;
@@ -17,11 +26,14 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.cm.Configuration;
+import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.util.tracker.ServiceTracker;
 import org.osgi.util.tracker.ServiceTrackerCustomizer;
@@ -47,20 +59,27 @@ public final class SchedulerComponent
     private static final Logger LOG = LoggerFactory.getLogger(SchedulerComponent.class);
     private static final String GROUP = "consort.group";
 
+    /** The settings, in any of Consort's configurations, that name a file with a secret. */
+    private static final Pattern SECRET_FILE =
+            Pattern.compile("security\\.(secrets|keystore|password)|tls\\.(keystore|password|key)|credentials");
+
     private final BundleContext context;
+    private final ConfigurationAdmin configurations;
     private volatile Capacity capacity = new Capacity(0, false, 1, 0);
     private volatile String group = "";
     private volatile Optional<Report> invalid = Optional.empty();
     private volatile Optional<Report> refusal = Optional.empty();
     private volatile Optional<ServiceTracker<Group, Open>> groups = Optional.empty();
 
-    /** An open scheduler and its service registration. */
-    record Open(GroupScheduler scheduler, ServiceRegistration<Scheduler> service) {}
+    /** An open scheduler and its services. */
+    record Open(GroupScheduler scheduler, List<ServiceRegistration<?>> services) {}
 
     /** Starts to wait for the group. */
     @Activate
-    public SchedulerComponent(BundleContext context, Map<String, Object> configuration) {
+    public SchedulerComponent(
+            BundleContext context, @Reference ConfigurationAdmin configurations, Map<String, Object> configuration) {
         this.context = context;
+        this.configurations = configurations;
         modified(configuration);
     }
 
@@ -75,7 +94,7 @@ public final class SchedulerComponent
         invalid = Optional.empty();
         String named = settings.text("group", "");
         try {
-            settings.allow(List.of("group", "slots", "unprotected", "history", "disk.reserve.bytes"));
+            settings.allow(Capacity.KEYS);
             capacity = Capacity.of(settings);
             if (named.equals(group) && groups.filter(open -> open.size() > 0).isPresent()) {
                 groups.ifPresent(open -> open.getTracked()
@@ -112,7 +131,9 @@ public final class SchedulerComponent
         return invalid.or(() -> refusal)
                 .or(() -> open.isEmpty()
                         ? describe(Severity.WAITING, group, "waits for the group")
-                        : open.get().scheduler().refusal().flatMap(why -> describe(Severity.ERROR, group, why)));
+                        : open.get().scheduler().refusal().flatMap(why -> describe(Severity.ERROR, group, why)))
+                .or(() -> open.flatMap(each -> each.scheduler().limitation())
+                        .flatMap(why -> describe(Severity.NOTICE, group, why)));
     }
 
     private static Optional<Report> describe(Severity severity, String group, String text) {
@@ -129,15 +150,53 @@ public final class SchedulerComponent
             }
             String home = Objects.toString(context.getProperty("consort.home"), System.getProperty("user.dir"));
             Path data = Path.of(Objects.toString(context.getProperty("consort.data"), home + "/data"));
-            GroupScheduler scheduler =
-                    new GroupScheduler(context.getService(reference), home, data.toAbsolutePath(), capacity);
+            GroupScheduler scheduler = new GroupScheduler(
+                    context.getService(reference), data.toAbsolutePath(), () -> secrets(Path.of(home)), capacity);
+            Function<Duration, Optional<String>> handOver = scheduler::handOver;
+            Supplier<Map<String, Double>> ages = scheduler::checkpointAges;
             return new Open(
                     scheduler,
-                    context.registerService(Scheduler.class, scheduler.api(), new Hashtable<>(Map.of(GROUP, group))));
+                    List.of(
+                            register(Scheduler.class, scheduler.api(), Map.of()),
+                            register(Function.class, handOver, Map.of("consort.handover", "true")),
+                            register(Supplier.class, ages, Map.of("consort.gauge", "job.checkpoint.age"))));
         } catch (IOException | IllegalArgumentException | InvalidSyntaxException e) {
             refusal = refuse(group, e);
             return null;
         }
+    }
+
+    private ServiceRegistration<?> register(Class<?> type, Object service, Map<String, String> more) {
+        Hashtable<String, String> properties = new Hashtable<>(more);
+        properties.put(GROUP, group);
+        return context.registerService(type.getName(), service, properties);
+    }
+
+    /** The home, any of its parts that are links, the secrets that it was created from, and those that its configurations name. */
+    private Set<Path> secrets(Path home) {
+        Set<Path> paths = new HashSet<>(Set.of(home));
+        Stream.of("etc", "secrets", "run", "cache", "log", "deploy").forEach(part -> paths.add(home.resolve(part)));
+        Map<String, String> variables = System.getenv();
+        String config = variables.getOrDefault("XDG_CONFIG_HOME", variables.getOrDefault("HOME", "") + "/.config");
+        paths.add(Path.of(config, "consort"));
+        paths.add(Path.of(variables.getOrDefault("CONSORT_SECRETS", "/run/secrets/consort")));
+        // Through these, a process of the same user can crash this JVM, or run code in it. The launcher has the socket
+        // opened at the start.
+        paths.add(Path.of("/tmp/hsperfdata_" + System.getProperty("user.name")));
+        paths.add(Path.of("/tmp/.java_pid" + ProcessHandle.current().pid()));
+        try {
+            Configuration[] all = configurations.listConfigurations("(service.pid=org.consort.*)");
+            for (Configuration each : all == null ? new Configuration[0] : all) {
+                Dictionary<String, Object> values = each.getProperties();
+                Collections.list(values.keys()).stream()
+                        .filter(key -> SECRET_FILE.matcher(key).matches())
+                        .forEach(key -> paths.add(
+                                home.resolve(String.valueOf(values.get(key)).strip())));
+            }
+        } catch (IOException | InvalidSyntaxException e) {
+            throw new IllegalStateException("the node's secrets can't be listed: " + e.getMessage(), e);
+        }
+        return paths;
     }
 
     @Override
@@ -147,12 +206,8 @@ public final class SchedulerComponent
 
     @Override
     public void removedService(ServiceReference<Group> reference, Open open) {
-        open.service().unregister();
-        try {
-            open.scheduler().close();
-        } catch (IOException e) {
-            LOG.warn("group={} cannot stop the process that cleans up orphaned jobs", group, e);
-        }
+        open.services().forEach(ServiceRegistration::unregister);
+        open.scheduler().close();
         context.ungetService(reference);
     }
 

@@ -21,9 +21,21 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
     @AttributeDefinition(description = "Whether to run jobs even if the group's security level is none")
     boolean unprotected() default false;
 
-    @AttributeDefinition(description = "Number of finished jobs that the group keeps", min = "1", max = "2000")
+    @AttributeDefinition(
+            description = "Number of finished jobs without files that the group keeps",
+            min = "1",
+            max = "2000")
     int history() default 1000;
 
-    @AttributeDefinition(description = "Disk space that checkpoints leave free, in bytes", min = "0")
+    @AttributeDefinition(description = "Disk space that the files of jobs leave free, in bytes", min = "0")
     long disk_reserve_bytes() default Capacity.RESERVE_BYTES;
+
+    @AttributeDefinition(description = "Size of the largest input that this node accepts, in bytes", min = "0")
+    long input_limit_bytes() default Capacity.INPUT_BYTES;
+
+    @AttributeDefinition(
+            description = "How long a job waits for a member that was excluded because it was silent",
+            min = "0",
+            max = "3600000")
+    long absence_timeout_ms() default Capacity.ABSENCE_MILLIS;
 }

@@ -1,133 +1,385 @@
 package org.consort.scheduler.process;
 
-import java.io.File;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.PathMatcher;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import org.consort.internal.Daemons;
+import org.consort.scheduler.CheckpointPolicy;
 import org.consort.scheduler.Job;
-import org.consort.scheduler.JobLimits;
 import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.JobSpec;
 import org.consort.spi.Blocking;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/**
- * A running command with all its processes. A shell sets the limits, and then executes the command in its place. If it can't set a limit, it ends
- * with exit code 125 and its error message. Thread-safe.
- */
+/** A running command with all its processes, under its guard. {@code guard.sh} describes the protocol. Thread-safe. */
 public final class CommandProcess {
 
-    private static final long GRACE_SECONDS = 5;
+    private static final Logger LOG = LoggerFactory.getLogger(CommandProcess.class);
+
+    /** How long a command has to exit when it is cancelled, or has reached its time limit. */
+    public static final Duration GRACE = Duration.ofSeconds(5);
+
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+    private static final long SIGNAL_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final int POLLS_PER_RETRY = 10;
     private static final int BUFFER_BYTES = 8 << 10;
 
-    /** A program with its arguments, and the variables that it gets in addition to those of its job. */
-    public record Invocation(List<String> command, Map<String, String> variables) {}
+    /** The output also says why a command can't start, even if the job keeps none. */
+    private static final int MESSAGE_BYTES = 1 << 10;
 
-    private final Process process;
-    private final ProcessTree tree;
+    private static final int KILLED = 137;
+
+    /**
+     * A program with its arguments.
+     *
+     * @param variables in addition to those of its job
+     * @param directory the job's own, which is the working directory unless the job names another
+     * @param scratch an existing directory for this command alone
+     */
+    public record Invocation(List<String> command, Map<String, String> variables, Path directory, Path scratch) {}
+
+    private final Process guard;
+    private final boolean hasNamespaces;
+    private final Path directory;
+    private final Optional<PathMatcher> checkpoints;
+    private final int outputBytes;
     private final OutputTail tail;
+    private final CompletableFuture<Boolean> started = new CompletableFuture<>();
+    private final CompletableFuture<Integer> exited = new CompletableFuture<>();
+    private final CompletableFuture<ExitStatus> ended = new CompletableFuture<>();
 
     /** Completes with a reason when the command has to be ended, or with an empty text when it has ended by itself. */
     private final CompletableFuture<String> end = new CompletableFuture<>();
 
-    private CommandProcess(Process process, ProcessTree tree, JobLimits limits) {
-        this.process = process;
-        this.tree = tree;
-        this.tail = new OutputTail(limits.outputBytes());
+    /** Orders the signals of a pause and those of the end. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private final long createdNanos = System.nanoTime();
+
+    /** When the processes are killed, counted from {@link #createdNanos}. */
+    private final AtomicLong killAfterNanos = new AtomicLong(Long.MAX_VALUE);
+
+    private volatile boolean wasGentle;
+
+    private CommandProcess(JobSpec spec, Invocation invocation, Containment.Launcher launcher, Process guard) {
+        this.guard = guard;
+        this.hasNamespaces = launcher.hasNamespaces();
+        this.directory = launcher.directory(invocation.directory());
+        this.checkpoints = spec.checkpoint().map(CheckpointPolicy::matcher);
+        this.outputBytes = spec.limits().outputBytes();
+        this.tail = new OutputTail(Math.max(MESSAGE_BYTES, outputBytes));
     }
 
     /**
-     * Starts a command with the directory, variables and limits of a job.
+     * Starts a command with the directory, variables and limits of a job. Blocks until it runs.
      *
-     * @param tree to which it will belong
-     * @param ended completes, on a separate thread, when the command and all its processes have ended
-     * @throws IOException if it can't be started, for example because the directory does not exist
+     * @throws IOException if this machine can't start it, for example because it lacks the directory. The command has then not run
      */
-    public static CommandProcess begin(
-            Job job, Invocation invocation, ProcessTree tree, CompletableFuture<ExitStatus> ended) throws IOException {
-        JobSpec spec = job.spec();
-        ProcessBuilder builder = new ProcessBuilder(commandOf(spec, invocation));
-        spec.directory().map(File::new).ifPresent(builder::directory);
-        builder.environment().put("CONSORT_JOB", spec.id());
-        builder.environment().put("CONSORT_RANKS", String.valueOf(spec.ranks()));
-        job.attempt().ifPresent(attempt -> {
-            builder.environment().put("CONSORT_ATTEMPT", String.valueOf(attempt.number()));
-            builder.environment().put("CONSORT_TOKEN", String.valueOf(attempt.token()));
-        });
-        builder.environment().putAll(spec.environment());
-        builder.environment().putAll(invocation.variables());
-        tree.adopt(builder);
-        builder.redirectInput(new File("/dev/null")).redirectErrorStream(true);
-        CommandProcess run = new CommandProcess(builder.start(), tree, spec.limits());
-        run.watch(spec.limits(), ended);
+    public static CommandProcess start(Job job, Invocation invocation, Containment.Launcher launcher)
+            throws IOException {
+        Files.createDirectories(invocation.scratch().resolve("tmp"));
+        Process guard = launcher.guard(
+                        invocation.directory(),
+                        invocation.scratch(),
+                        startScript(job, invocation, launcher),
+                        invocation.command())
+                .start();
+        CommandProcess run = new CommandProcess(job.spec(), invocation, launcher, guard);
+        Thread reader = Daemons.start(run::readOutput, "consort-job-output");
+        Daemons.start(run::readReplies, "consort-job-guard");
+        if (!run.hasStarted(START_TIMEOUT)) {
+            run.finish(reader);
+        }
+        // It may have started just before it was killed.
+        if (!run.hasStarted(GRACE)) {
+            throw new IOException("it can't start the command: "
+                    + run.tail.output(MESSAGE_BYTES).text().lines().findFirst().orElse("its guard does not answer"));
+        }
+        job.spec().limits().time().ifPresent(run::limit);
+        Daemons.start(() -> run.watch(reader), "consort-job");
         return run;
     }
 
-    /** The command runs in its own session, so that Ctrl-C in the container's terminal does not interrupt its jobs. */
-    static List<String> commandOf(JobSpec spec, Invocation invocation) {
-        StringBuilder limits = new StringBuilder();
-        spec.limits().cpu().ifPresent(cpu -> limits.append(limit("-t", cpu.toSeconds())));
+    private boolean hasStarted(Duration timeout) {
+        return Blocking.awaitUninterruptibly(started, timeout.toNanos()) && started.getNow(false);
+    }
+
+    private static String startScript(Job job, Invocation invocation, Containment.Launcher launcher) {
+        JobSpec spec = job.spec();
+        Job.Attempt attempt = job.attempt().orElseThrow();
+        Map<String, String> variables = new TreeMap<>(Map.of(
+                "CONSORT_JOB", spec.id(),
+                "CONSORT_RANKS", String.valueOf(spec.ranks()),
+                "CONSORT_ATTEMPT", String.valueOf(attempt.number()),
+                "CONSORT_TOKEN", String.valueOf(attempt.token()),
+                // Process IDs are not unique, and programs name their temporary files after them.
+                "TMPDIR", launcher.scratch(invocation.scratch()).resolve("tmp").toString()));
+        variables.putAll(spec.environment());
+        variables.putAll(invocation.variables());
+        List<String> steps = new ArrayList<>();
+        steps.add("cd "
+                + quote(spec.directory()
+                        .orElse(launcher.directory(invocation.directory()).toString())));
+        spec.limits().cpu().ifPresent(cpu -> steps.add("ulimit -t " + cpu.toSeconds()));
         if (spec.limits().memoryBytes() > 0) {
-            limits.append(limit("-v", Math.max(1, spec.limits().memoryBytes() >> 10)));
+            steps.add("ulimit -v " + Math.max(1, spec.limits().memoryBytes() >> 10));
         }
-        List<String> command = new ArrayList<>(List.of("setsid", "sh", "-c", limits + "exec \"$@\"", "consort-job"));
-        command.addAll(invocation.command());
-        return command;
+        variables.forEach((name, value) -> steps.add("export " + quote(name + "=" + value)));
+        return String.join(" && ", steps) + " || exit\n";
     }
 
-    private static String limit(String option, long value) {
-        return "ulimit " + option + " " + value + " || exit 125\n";
+    private static String quote(String word) {
+        return "'" + word.replace("'", "'\\''") + "'";
     }
 
-    private void watch(JobLimits limits, CompletableFuture<ExitStatus> ended) {
-        var unused = process.onExit().thenRun(() -> end.complete(""));
-        limits.time()
-                .ifPresent(time -> end.completeOnTimeout(
-                        "killed at its time limit of " + time.toMillis() / 1000.0 + " s",
-                        time.toMillis(),
-                        TimeUnit.MILLISECONDS));
-        Thread reader = start("consort-job-output", this::read);
-        start("consort-job", () -> {
-            try {
-                ended.complete(await(reader));
-            } catch (InterruptedException | RuntimeException e) {
-                ended.completeExceptionally(e);
-            }
-        });
+    private void limit(Duration time) {
+        var unused = end.copy()
+                .orTimeout(time.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(timeout -> {
+                    end("killed at its time limit of " + time.toMillis() / 1000.0 + " s", GRACE);
+                    return "";
+                });
     }
 
-    /** Ends the command and all processes that it has started: asks them to end, and kills them after five seconds. */
-    public void end(String why) {
+    /** Completes, on a separate thread, when the command and all its processes have ended. */
+    public CompletableFuture<ExitStatus> ended() {
+        return ended;
+    }
+
+    /**
+     * Sends SIGTERM to all processes, at a moment when none writes a checkpoint, and kills those that are left after the grace period. A later call
+     * can only shorten that. Does not block.
+     */
+    public void end(String why, Duration grace) {
+        killAfterNanos.accumulateAndGet(System.nanoTime() - createdNanos + grace.toNanos(), Math::min);
         end.complete(why);
+    }
+
+    /** Whether the command has ended, or is being ended. */
+    public boolean isEnding() {
+        return end.isDone();
+    }
+
+    /** After {@link #end}: whether no process got SIGTERM or SIGKILL while it wrote a checkpoint. */
+    public boolean wasGentle() {
+        return wasGentle;
     }
 
     /** The output so far. */
     public JobOutput output() {
-        return tail.output();
+        return tail.output(outputBytes);
     }
 
-    private ExitStatus await(Thread reader) throws InterruptedException {
-        String why = Blocking.join(end);
-        if (!why.isEmpty()) {
-            tree.terminate();
-            tree.awaitEnd(GRACE_SECONDS);
+    /** A file that matches the job's checkpoint pattern, and that a process has open for writing. */
+    public Optional<Path> openCheckpoint() throws IOException {
+        return tree().filesBeingWritten().stream()
+                .filter(file -> file.startsWith(directory))
+                .map(directory::relativize)
+                .filter(file ->
+                        checkpoints.filter(pattern -> pattern.matches(file)).isPresent())
+                .findFirst();
+    }
+
+    /**
+     * Stops all processes. Returns true if they are stopped, and none writes a checkpoint. That lasts until {@link #resume}, which must follow in any
+     * case, or until the command {@linkplain #isEnding is ending}.
+     */
+    public boolean pause() throws IOException {
+        return signalUnlessEnding("STOP") && isQuiet();
+    }
+
+    /** Ends a pause. */
+    public void resume() throws IOException {
+        if (signalUnlessEnding("CONT")) {
+            awaitStopped(false);
         }
-        // Also ends what the command has left in the background, which may keep the output open.
-        tree.kill();
-        int code = process.waitFor();
-        // A process that has removed the mark may never close the output, so the wait is limited.
-        reader.join(TimeUnit.SECONDS.toMillis(GRACE_SECONDS));
-        return new ExitStatus(why.isEmpty() ? OptionalInt.of(code) : OptionalInt.empty(), why, tail.output());
     }
 
-    private void read() {
+    private boolean isQuiet() throws IOException {
+        return awaitStopped(true) && openCheckpoint().isEmpty();
+    }
+
+    /** A process may never stop: it can wait for a disk, or for a child that was stopped before it could execute its program. */
+    private boolean awaitStopped(boolean wanted) throws IOException {
+        long beganNanos = System.nanoTime();
+        while (true) {
+            ProcessTree tree = tree();
+            if (tree.processes().isEmpty() || tree.isStopped() == wanted) {
+                // A process may have started a child before it stopped.
+                if (!wanted || tree.equals(tree())) {
+                    return true;
+                }
+            } else if (System.nanoTime() - beganNanos > SIGNAL_NANOS) {
+                return false;
+            } else if (wanted) {
+                // Without a namespace, the guard can miss a new process.
+                signalUnlessEnding("STOP");
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+
+    private ProcessTree tree() throws IOException {
+        return ProcessTree.under(guard.pid(), hasNamespaces);
+    }
+
+    private boolean signalUnlessEnding(String name) {
+        lock.lock();
+        try {
+            if (!isEnding()) {
+                signal(name);
+            }
+            return !isEnding();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void signal(String name) {
+        lock.lock();
+        try {
+            guard.getOutputStream().write((name + "\n").getBytes(StandardCharsets.US_ASCII));
+            guard.getOutputStream().flush();
+        } catch (IOException e) {
+            // The guard has ended, and the command with it.
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void watch(Thread reader) {
+        String why = Blocking.join(end);
+        try {
+            wasGentle = !why.isEmpty() && terminate();
+        } catch (IOException | UncheckedIOException e) {
+            LOG.warn("the processes of a job can't be watched, and are killed: {}", e.toString());
+        } finally {
+            // Also ends what the command has left in the background.
+            finish(reader);
+            OptionalInt code = why.isEmpty() ? OptionalInt.of(exited.getNow(KILLED)) : OptionalInt.empty();
+            ended.complete(new ExitStatus(code, why, output()));
+        }
+    }
+
+    /** Returns whether the checkpoints are complete. One may be finished during the first half of the grace period. */
+    private boolean terminate() throws IOException {
+        long beganNanos = System.nanoTime();
+        if (leftNanos() <= 0) {
+            return false;
+        }
+        boolean isQuiet = checkpoints.isEmpty() || stopQuietly();
+        while (!isQuiet && leftNanos() > System.nanoTime() - beganNanos) {
+            signal("CONT");
+            awaitStopped(false);
+            LockSupport.parkNanos(POLLS_PER_RETRY * POLL_NANOS);
+            isQuiet = stopQuietly();
+        }
+        // A stopped process gets the signal before it can open another file.
+        signal("TERM");
+        signal("CONT");
+        // A script may exit before the programs that it has started.
+        while (!exited.isDone() || !tree().processes().isEmpty()) {
+            if (leftNanos() <= 0) {
+                return isQuiet && checkpoints.isPresent() && stopQuietly();
+            }
+            LockSupport.parkNanos(POLLS_PER_RETRY * POLL_NANOS);
+        }
+        return isQuiet;
+    }
+
+    private boolean stopQuietly() {
+        signal("STOP");
+        try {
+            return isQuiet();
+        } catch (IOException cannotTell) {
+            return false;
+        }
+    }
+
+    private long leftNanos() {
+        return killAfterNanos.get() - (System.nanoTime() - createdNanos);
+    }
+
+    /** Kills all processes, and returns when they are gone. */
+    private void finish(Thread reader) {
+        lock.lock();
+        try {
+            guard.getOutputStream().close();
+        } catch (IOException e) {
+            // The guard has ended already.
+        } finally {
+            lock.unlock();
+        }
+        try {
+            if (!guard.waitFor(GRACE.toSeconds(), TimeUnit.SECONDS)) {
+                // It is stopped, or waits for a file system.
+                guard.toHandle().descendants().forEach(ProcessHandle::destroyForcibly);
+                guard.destroyForcibly();
+            }
+            if (guard.waitFor(GRACE.toSeconds(), TimeUnit.SECONDS) && guard.exitValue() != 0 && !hasNamespaces) {
+                killOrphans();
+            }
+            // Without a namespace, a process that has escaped may never close the output.
+            reader.join(GRACE.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Without a namespace, the command can kill its guard. No other process gets the guard's ID while its session has members. */
+    private void killOrphans() {
+        try {
+            long beganNanos = System.nanoTime();
+            for (ProcessTree left = tree();
+                    !left.processes().isEmpty() && System.nanoTime() - beganNanos < SIGNAL_NANOS;
+                    left = tree()) {
+                left.processes()
+                        .forEach(process -> ProcessHandle.of(
+                                        Long.parseLong(process.getFileName().toString()))
+                                .ifPresent(ProcessHandle::destroyForcibly));
+            }
+        } catch (IOException | UncheckedIOException e) {
+            LOG.warn("the processes of a job may have survived it: {}", e.toString());
+        }
+    }
+
+    private void readReplies() {
+        int code = KILLED;
+        try (BufferedReader in = guard.inputReader()) {
+            started.complete("started".equals(in.readLine()));
+            String line = in.readLine();
+            if (line != null && line.matches("exit \\d{1,3}")) {
+                code = Integer.parseInt(line.substring("exit ".length()));
+            }
+        } catch (IOException e) {
+            started.complete(false);
+        }
+        exited.complete(code);
+        end.complete("");
+    }
+
+    private void readOutput() {
         byte[] buffer = new byte[BUFFER_BYTES];
-        try (InputStream in = process.getInputStream()) {
+        try (InputStream in = guard.getErrorStream()) {
             for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
                 tail.write(buffer, length);
             }
@@ -135,9 +387,5 @@ public final class CommandProcess {
             // The JDK has closed the pipe because the process has ended: there is no more to read.
             return;
         }
-    }
-
-    private static Thread start(String name, Runnable task) {
-        return Daemons.start(task, name);
     }
 }

@@ -27,10 +27,10 @@ final class OutputTail {
         }
     }
 
-    JobOutput output() {
+    JobOutput output(int mostBytes) {
         lock.lock();
         try {
-            int kept = (int) Math.min(total, ring.length);
+            int kept = (int) Math.min(total, mostBytes);
             ByteBuffer tail = ByteBuffer.allocate(kept);
             for (long at = total - kept; at < total; at++) {
                 tail.put(ring[(int) (at % ring.length)]);

@@ -1,112 +1,134 @@
 package org.consort.scheduler.process;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.consort.internal.FileTrees;
 
 /**
- * All processes with a mark in their environment: a command and all its descendants.
- *
- * <p>To end them, this class looks for the mark in {@code /proc} of Linux. So it never uses a process id that may belong to another process by then,
- * and it also finds processes that a killed container has left behind.
- *
- * @param mark a path of names, each followed by {@code /}: the tree {@code home//orders/} contains the tree {@code home//orders/backup/}
+ * The processes of a command at one moment, as {@code /proc} of Linux shows them: the descendants of its guard, and the others in the guard's session.
+ * In a PID namespace, those are all. Zombies are left out.
  */
-public record ProcessTree(String mark) {
+record ProcessTree(List<Path> processes) {
 
-    private static final String VARIABLE = "CONSORT_FAMILY";
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final long GRACE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-    private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final Path PROC = Path.of("/proc");
 
-    /**
-     * Script of the {@link OrphanReaper}. It waits for a line of input. If the parent process dies instead, it kills
-     * all processes with the mark $1.
-     */
-    private static final String REAPER_SCRIPT = """
-            read -r word && exit 0
-            looks=0 none=0
-            while [ $none -lt 2 ] && [ $looks -lt 100 ]; do
-                looks=$((looks + 1)) none=$((none + 1))
-                for file in $(grep -lszF -e "$1" /proc/[0-9]*/environ); do
-                    none=0 pid=${file#/proc/}
-                    kill -KILL "${pid%/environ}" 2>/dev/null
-                done
-                [ $looks -lt 9 ] || sleep 0.1
-            done
-            """;
+    /** @param state one letter */
+    private record Stat(Path process, long pid, String state, long parent, long session) {
 
-    /** Returns the subtree with this name. */
-    public ProcessTree of(String name) {
-        return new ProcessTree(mark + name + "/");
-    }
-
-    /** Adds the mark to a process before it starts. */
-    void adopt(ProcessBuilder process) {
-        process.environment().put(VARIABLE, mark);
-    }
-
-    /** Asks all processes to end. */
-    void terminate() {
-        members().forEach(ProcessHandle::destroy);
-    }
-
-    /** Waits until all have ended, at most for this time. */
-    void awaitEnd(long seconds) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        while (System.nanoTime() < deadline && !members().isEmpty()) {
-            LockSupport.parkNanos(GRACE_POLL_NANOS);
-        }
-    }
-
-    /**
-     * Kills all processes, including those that they start meanwhile. Returns when two searches in a row have found none. One is not enough, because
-     * a process that is just executing another program shows no environment.
-     *
-     * @throws IllegalStateException if some do not end, for example one that waits for a broken disk
-     */
-    public void kill() {
-        long deadline = System.nanoTime() + LIMIT_NANOS;
-        for (int none = 0; none < 2; LockSupport.parkNanos(POLL_NANOS)) {
-            List<ProcessHandle> found = members();
-            none = found.isEmpty() ? none + 1 : 0;
-            found.forEach(ProcessHandle::destroyForcibly);
-            if (System.nanoTime() > deadline) {
-                throw new IllegalStateException("cannot kill the processes of " + mark + ": " + found);
+        /** Empty if the process has ended. */
+        static Optional<Stat> of(Path process) {
+            try {
+                String text = Files.readString(process.resolve("stat"), StandardCharsets.ISO_8859_1);
+                String[] fields = text.substring(text.lastIndexOf(") ") + 2).split(" ", 5);
+                return fields.length < 5
+                        ? Optional.empty()
+                        : Optional.of(new Stat(
+                                process,
+                                Long.parseLong(text.substring(0, text.indexOf(' '))),
+                                fields[0],
+                                Long.parseLong(fields[1]),
+                                Long.parseLong(fields[3])));
+            } catch (IOException | IndexOutOfBoundsException e) {
+                return Optional.empty();
             }
         }
-    }
 
-    private List<ProcessHandle> members() {
-        return ProcessHandle.allProcesses().filter(this::isMember).toList();
-    }
-
-    private boolean isMember(ProcessHandle process) {
-        try {
-            byte[] environment = Files.readAllBytes(Path.of("/proc", String.valueOf(process.pid()), "environ"));
-            return new String(environment, StandardCharsets.ISO_8859_1).contains(entry());
-        } catch (IOException e) {
-            // It has ended, or belongs to another user.
-            return false;
+        boolean isDead() {
+            return state.equals("Z") || state.equals("X");
         }
     }
 
-    /** The entry in the environment. Its UTF-8 bytes are decoded as Latin 1, like the environment that it is compared with. */
-    private String entry() {
-        return new String((VARIABLE + "=" + mark).getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+    /** @param hasNamespace whether the guard is the child of this process, rather than the process itself */
+    static ProcessTree under(long leader, boolean hasNamespace) throws IOException {
+        Map<Long, List<Stat>> children = new HashMap<>();
+        Deque<Stat> open = new ArrayDeque<>();
+        for (Path process : FileTrees.list(PROC)) {
+            if (Character.isDigit(process.getFileName().toString().charAt(0))) {
+                Stat.of(process)
+                        .ifPresent(stat -> (stat.session() == leader
+                                        ? open
+                                        : children.computeIfAbsent(stat.parent(), none -> new ArrayList<>()))
+                                .add(stat));
+            }
+        }
+        List<Path> found = new ArrayList<>();
+        for (Stat next = open.poll(); next != null; next = open.poll()) {
+            open.addAll(Objects.requireNonNullElse(children.remove(next.pid()), List.of()));
+            boolean isGuard = next.pid() == leader || hasNamespace && next.parent() == leader;
+            if (!isGuard && !threads(next.process()).isEmpty()) {
+                found.add(next.process());
+            }
+        }
+        return new ProcessTree(found);
     }
 
-    /** Starts a child process that ends the tree if this process dies, for example by {@code kill -9}. */
-    public OrphanReaper startReaper() throws IOException {
-        ProcessBuilder reaper =
-                new ProcessBuilder("setsid", "sh", "-c", REAPER_SCRIPT, "consort-reaper", VARIABLE + "=" + mark);
-        reaper.environment().remove(VARIABLE);
-        return new OrphanReaper(reaper.redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start());
+    /** A process whose first thread has ended may still have others. */
+    private static List<Stat> threads(Path process) {
+        try {
+            return FileTrees.list(process.resolve("task")).stream()
+                    .flatMap(thread -> Stat.of(thread).stream())
+                    .filter(thread -> !thread.isDead())
+                    .toList();
+        } catch (IOException | UncheckedIOException hasEnded) {
+            return List.of();
+        }
+    }
+
+    /** Whether no thread can run. */
+    boolean isStopped() {
+        return processes.stream()
+                .flatMap(process -> threads(process).stream())
+                .allMatch(thread -> thread.state().equalsIgnoreCase("T"));
+    }
+
+    /** The files that are open or mapped for writing, by the paths under which the processes see them. */
+    List<Path> filesBeingWritten() throws IOException {
+        List<Path> files = new ArrayList<>();
+        for (Path process : processes) {
+            try {
+                addOpenFiles(process, files);
+                // The fields are the addresses, the permissions, the offset, the device, the inode, and the path.
+                new String(Files.readAllBytes(process.resolve("maps")), StandardCharsets.UTF_8)
+                        .lines()
+                        .map(line -> line.split(" +", 6))
+                        .filter(fields -> fields.length == 6 && fields[1].matches(".w.s"))
+                        .forEach(fields -> files.add(Path.of(fields[5])));
+            } catch (IOException | UncheckedIOException | InvalidPathException e) {
+                if (!threads(process).isEmpty()) {
+                    throw new IOException(
+                            "can't see which files process " + process.getFileName() + " writes: " + e, e);
+                }
+            }
+        }
+        return files;
+    }
+
+    private static void addOpenFiles(Path process, List<Path> files) throws IOException {
+        for (Path descriptor : FileTrees.list(process.resolve("fd"))) {
+            try {
+                // The permissions of the link show how the file was opened.
+                if (Files.getPosixFilePermissions(descriptor, LinkOption.NOFOLLOW_LINKS)
+                        .contains(PosixFilePermission.OWNER_WRITE)) {
+                    files.add(Files.readSymbolicLink(descriptor));
+                }
+            } catch (NoSuchFileException wasClosed) {
+                // The process is not stopped.
+            }
+        }
     }
 }

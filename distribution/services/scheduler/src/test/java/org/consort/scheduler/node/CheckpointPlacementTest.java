@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.scheduler.Job;
 import org.consort.scheduler.checkpoint.ArchiveId;
 import org.consort.scheduler.node.CheckpointRow.Manifest;
 import org.junit.jupiter.api.Test;
@@ -44,7 +45,14 @@ class CheckpointPlacementTest {
     }
 
     private static Manifest checkpoint(int sequence, String holder) {
-        return new Manifest(new ArchiveId("job", 1, sequence, ""), "restart", 1, 1, Instant.EPOCH, List.of(holder));
+        return new Manifest(
+                new ArchiveId("job", 1, sequence, ""),
+                Job.Archive.Kind.CHECKPOINT,
+                "restart",
+                1,
+                1,
+                Instant.EPOCH,
+                List.of(holder));
     }
 
     private static Member member(String name, String address) {

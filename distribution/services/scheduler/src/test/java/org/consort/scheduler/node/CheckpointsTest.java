@@ -1,6 +1,6 @@
 package org.consort.scheduler.node;
 
-import static org.consort.scheduler.Job.State.FAILED;
+import static org.consort.scheduler.Job.Archive.Kind.CHECKPOINT;
 import static org.consort.scheduler.Job.State.SUCCEEDED;
 import static org.consort.scheduler.node.TestMembers.AWAIT;
 import static org.consort.scheduler.node.TestMembers.get;
@@ -14,8 +14,10 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.consort.MemberId;
 import org.consort.internal.FileTrees;
 import org.consort.scheduler.Job;
@@ -31,12 +33,13 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A job starts at member a, and the test writes its checkpoints. A later attempt prints what it resumes from. */
-@EnabledOnOs(value = OS.LINUX, disabledReason = "jobs need setsid and /proc")
+/** A job starts at member a, and the test writes its checkpoints. A later start prints the newest that it finds. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "jobs run only on Linux")
 class CheckpointsTest {
 
     private static final String ID = "melt";
     private static final Capacity FULL_DISK = new Capacity(0, true, 50, Long.MAX_VALUE);
+    private static final Duration LIMIT = Duration.ofMinutes(1);
 
     @TempDir
     private Path folder;
@@ -48,91 +51,195 @@ class CheckpointsTest {
     @BeforeEach
     void open() throws Exception {
         members = new TestMembers(folder, slots(1), slots(0), FULL_DISK);
-        String line = "[ $CONSORT_ATTEMPT = 1 ] && echo $CONSORT_CHECKPOINT_DIR && exec sleep 1000;"
-                + " [ -z \"$CONSORT_RESTART\" ] || find $CONSORT_RESTART -type f -exec tail -n 1 {} +";
+    }
+
+    /** The first start runs a script. */
+    private void start(String script) {
+        String line = "mkdir " + folder
+                + "/once 2>/dev/null || { cat /dev/null $(ls restart.* 2>/dev/null | tail -n 1); exit; }\n" + script
+                + "\necho up; sleep 1000 & wait";
         get(members.at(2).submit(JobSpec.shell(line).id(ID).attempts(3).checkpoint("restart.*", 2)));
-        AWAIT.until("it runs", () -> output(0).endsWith("\n"));
-        directory = Path.of(output(0).strip());
+        AWAIT.until("it runs", () -> output(0).endsWith("up\n"));
         token = get(members.at(0).job(ID)).orElseThrow().attempt().orElseThrow().token();
+        directory = folder.resolve("a/attempts-work/" + ID + "." + token + "/job");
     }
 
     @AfterEach
-    void close() throws Exception {
+    void close() {
         members.close();
     }
 
     @Test
-    void a_job_resumes_from_its_last_complete_checkpoint_and_leaves_no_files() throws Exception {
+    void a_job_resumes_in_the_directory_of_its_last_checkpoint_and_leaves_only_its_result() throws Exception {
+        start("");
         commit(1);
         commit(2);
-        Path parts = Files.createDirectories(directory.resolve("draft/parts"));
-        Files.writeString(parts.resolve("0"), "filler\n".repeat(500_000) + "step 3");
-        rename(3);
-        Job job = awaitCommitted(3);
-        Files.writeString(directory.resolve("draft"), "half of step 4");
-
+        Files.writeString(Files.createDirectory(directory.resolve("out")).resolve("frames"), "frame\n".repeat(500_000));
+        Job job = commit(3);
         assertEquals(List.of("restart.3", "restart.2"), names(job));
-        assertEquals(List.of("a", "b"), job.checkpoints().get(0).holders());
+        assertEquals(List.of("a", "b"), job.archives().get(0).holders());
+        assertEquals(Set.of(ID), members.scheduler(0).checkpointAges().keySet());
+
         members.leave(0);
+
         assertResumes("step 3", "resumed from restart.3");
+        assertEquals(
+                3_000_000,
+                Files.size(members.fetch(ID, folder.resolve("result")).resolve("out/frames")));
         AWAIT.until(
-                "the copies are deleted",
+                "only the result is left",
+                () -> archives("b").size() == 1 && archives("c").size() == 1);
+        AWAIT.until("the directory is deleted", () -> files("c/attempts-work").isEmpty());
+        get(members.at(2).cancel(ID));
+        AWAIT.until(
+                "the result is deleted",
                 () -> archives("b").isEmpty() && archives("c").isEmpty());
-        assertEquals(List.of(), FileTrees.list(folder.resolve("c/attempts-work")));
+    }
+
+    @Test
+    void a_file_that_is_being_written_is_no_checkpoint_until_it_is_closed() throws Exception {
+        start("mkfifo " + folder + "/go; exec 3>restart.2; printf 'first half, ' >&3\n" + "(read word <" + folder
+                + "/go; printf 'second half' >&3) & exec 3>&-");
+        // Nothing else can show that the scheduler has looked, and has not saved it.
+        write(1);
+        JobSpec witness =
+                JobSpec.shell("touch restart.1; exec sleep 1000").id("witness").checkpoint("restart.*", 1);
+        members.scheduler(0).resize(slots(2));
+        get(members.at(0).submit(witness));
+        members.await("witness", "has a checkpoint", job -> !job.archives().isEmpty());
+        assertEquals(List.of(), names(get(members.at(0).job(ID)).orElseThrow()));
+
+        Files.writeString(folder.resolve("go"), "go\n");
+
+        awaitCommitted(2);
+        assertEquals(
+                "first half, second half",
+                Files.readString(members.fetch(ID, folder.resolve("copy")).resolve("restart.2")));
+    }
+
+    @Test
+    void a_directory_is_no_checkpoint_and_the_job_says_so() {
+        start("mkdir restart.1; echo half >restart.1/state");
+
+        assertEquals(List.of(), names(awaitDetail("restart.1 is a directory")));
+    }
+
+    @Test
+    void a_planned_stop_saves_what_the_job_writes_on_sigterm_and_costs_no_attempt() {
+        start("trap '{ printf saved; sleep 0.3; printf \" at last\"; } >restart.9; exit 0' TERM");
+
+        members.handOver(0, LIMIT);
+
+        assertResumes("saved at last", "resumed from restart.9");
+        assertEquals(
+                1,
+                get(members.at(2).job(ID)).orElseThrow().attempt().orElseThrow().number());
+    }
+
+    @Test
+    void a_planned_stop_lets_a_checkpoint_be_finished_before_it_sends_sigterm() {
+        start("exec 3>restart.1; printf 'first half, ' >&3; (sleep 1; printf 'second half' >&3) & exec 3>&-");
+
+        members.handOver(0, LIMIT);
+
+        assertResumes("first half, second half", "resumed from restart.1");
+    }
+
+    @Test
+    void a_job_that_has_to_be_killed_resumes_from_the_checkpoint_before() throws Exception {
+        start("trap '{ echo half; sleep 1000; } >restart.2' TERM");
+        commit(1);
+
+        members.handOver(0, Duration.ofSeconds(2));
+
+        awaitDetail("restart.2 was still open");
+
+        assertResumes("step 1", "resumed from restart.1");
     }
 
     @Test
     @Tag("full")
-    void a_job_without_a_checkpoint_says_that_it_starts_over() {
-        members.leave(0);
+    void a_helper_that_has_to_be_killed_does_not_cost_the_last_checkpoint() {
+        start("(trap '' TERM; touch " + folder + "/helper; sleep 1000) & until [ -e " + folder
+                + "/helper ]; do sleep 0.05; done\n" + "trap 'printf saved >restart.1; exit' TERM");
 
-        assertResumes("", "started over, because no checkpoint had been committed");
+        members.handOver(0, Duration.ofSeconds(2));
+
+        assertResumes("saved", "resumed from restart.1");
+    }
+
+    @Test
+    void the_last_checkpoint_is_kept_even_if_no_other_member_has_room() {
+        start("trap 'printf saved >restart.1; exit' TERM");
+        members.scheduler(1).resize(FULL_DISK);
+
+        members.handOver(0, LIMIT);
+
+        assertEquals(List.of("restart.1"), names(awaitDetail("its last checkpoint has too few copies")));
+    }
+
+    @Test
+    void a_node_stays_while_another_one_that_stops_needs_it() throws Exception {
+        start("trap 'touch " + folder + "/term; until [ -e " + folder
+                + "/go ]; do sleep 0.05; done; printf saved >restart.1; exit' TERM");
+        members.scheduler(0).handOver(LIMIT);
+        AWAIT.until("it is exiting", () -> Files.exists(folder.resolve("term")));
+        AWAIT.until(
+                "b waits", () -> members.scheduler(1).handOver(LIMIT).equals(Optional.of("jobs: melt (elsewhere)")));
+
+        Files.createFile(folder.resolve("go"));
+        members.handOver(1, LIMIT);
+
+        assertEquals(List.of("a", "b"), awaitCommitted(1).archives().get(0).holders());
     }
 
     @Test
     void a_full_disk_or_a_link_does_not_replace_a_good_checkpoint() throws Exception {
+        start("");
         commit(1);
-        Files.createSymbolicLink(directory.resolve("draft"), Path.of("/etc/hosts"));
-        rename(2);
-        assertEquals(List.of("restart.1"), names(awaitDetail("'restart.2' is a link")));
+        Path link = Files.createSymbolicLink(directory.resolve("hosts"), Path.of("/etc/hosts"));
+        write(2);
+        assertEquals(List.of("restart.1"), names(awaitDetail("'hosts' is a link that leaves the directory")));
 
         members.scheduler(1).resize(FULL_DISK);
-        write(3);
+        Files.delete(link);
         assertEquals(List.of("restart.1"), names(awaitDetail("b: the disk is full")));
 
         members.scheduler(1).resize(slots(0));
-        assertEquals("", awaitCommitted(3).detail());
+        assertEquals("", awaitCommitted(2).detail());
     }
 
     @Test
     void after_a_flipped_bit_it_resumes_from_the_older_checkpoint_and_says_so() throws Exception {
+        start("");
         commit(1);
         commit(2);
         flipBit(archives("b").get(1));
+
         members.leave(0);
 
         assertResumes("step 1", "resumed from restart.1, because no member has an intact copy of the later restart.2");
     }
 
     @Test
+    @Tag("full")
     void it_waits_for_a_holder_instead_of_starting_over() throws Exception {
+        start("");
         commit(1);
         flipBit(archives("b").get(0));
         members.scheduler(0).close();
         members.scheduler(1).resize(slots(1));
-
-        int starts = JobLifecycle.starts(awaitDetail("waits for a member that has its checkpoint: start a"));
-        get(members.at(2).submit(JobSpec.of("true").id("later")));
-        get(members.at(2).finished("later"));
-        assertEquals(starts, JobLifecycle.starts(get(members.at(2).job(ID)).orElseThrow()));
+        awaitDetail("waits for a member that has its files: start a");
 
         members.reopen(0, folder, slots(0));
+
         assertResumes("step 1", "resumed from restart.1");
     }
 
     @Test
     @Tag("full")
     void an_erased_copy_is_replaced() throws Exception {
+        start("");
         commit(1);
         members.scheduler(1).resize(FULL_DISK);
         members.scheduler(2).resize(slots(0));
@@ -140,17 +247,17 @@ class CheckpointsTest {
         Files.delete(archives("b").get(0));
 
         members.await(
-                ID, "has a new copy", job -> job.checkpoints().get(0).holders().equals(List.of("a", "c")));
+                ID, "has a new copy", job -> job.archives().get(0).holders().equals(List.of("a", "c")));
     }
 
     @Test
     void a_stale_attempt_cannot_commit_and_its_uncommitted_archives_are_garbage() throws Exception {
+        start("");
         commit(1);
         JobTable table = members.table(2);
         CheckpointTable checkpoints = table.checkpoints();
         List<Manifest> good = checkpoints.known(ID).committed();
-        Manifest late = new Manifest(
-                new ArchiveId(ID, token, 9, "0".repeat(64)), "restart.9", 1, 1, JobTable.now(), List.of("a"));
+        Manifest late = manifest(9);
         assertFalse(checkpoints.isGarbage(late.archive()));
         assertFalse(checkpoints.isGarbage(new ArchiveId("unseen", token + 1000, 0, "")), "this replica may lag");
 
@@ -162,8 +269,38 @@ class CheckpointsTest {
         assertFalse(checkpoints.isGarbage(good.get(0).archive()));
     }
 
+    private Manifest manifest(int sequence) {
+        return new Manifest(
+                new ArchiveId(ID, token, sequence, "0".repeat(64)),
+                CHECKPOINT,
+                "restart." + sequence,
+                1,
+                1,
+                JobTable.now(),
+                List.of("b"));
+    }
+
     @Test
+    void nobody_resumes_from_the_files_of_a_member_that_is_no_operator() throws Exception {
+        members.close();
+        members = new TestMembers(folder, "a,c", slots(1), slots(0), slots(0));
+        start("");
+        Files.writeString(
+                folder.resolve("b/checkpoints-work")
+                        .resolve(manifest(9).archive().fileName()),
+                "a program");
+        get(members.table(1).checkpoints().update(ID, token, row -> row.with(manifest(9), List.of())));
+
+        members.handOver(0, LIMIT);
+        members.scheduler(2).resize(slots(1));
+
+        awaitDetail("restart.9 was not written by a member in security.operators");
+    }
+
+    @Test
+    @Tag("full")
     void a_checkpoint_that_the_group_has_lost_track_of_is_set_aside() throws Exception {
+        start("");
         commit(1);
         // An earlier group had a job with the same id.
         String name = new ArchiveId(ID, members.table(1).tokenBase() - 1, 0, "0".repeat(64)).fileName();
@@ -176,38 +313,20 @@ class CheckpointsTest {
                 Files.readString(archive.resolveSibling("orphaned").resolve(name)));
     }
 
-    @Test
-    void writing_in_place_fails_the_job_which_keeps_its_checkpoints_until_it_is_cancelled() throws Exception {
-        commit(1);
-
-        Files.createDirectory(directory.resolve("restart.2"));
-
-        Job job = get(members.at(2).finished(ID));
-        assertEquals(FAILED, job.state());
-        assertTrue(job.detail().contains("'restart.2' was written in place"), job.detail());
-        assertEquals(List.of("restart.1"), names(job));
-        get(members.at(2).cancel(ID));
-        assertEquals(List.of(), names(get(members.at(2).finished(ID))));
-    }
-
     private void assertResumes(String output, String detail) {
         members.scheduler(2).resize(slots(1));
         Job job = get(members.at(2).finished(ID));
         assertEquals(List.of(SUCCEEDED, detail, output), List.of(job.state(), job.detail(), output(2)));
     }
 
-    private void commit(int step) throws IOException {
+    private Job commit(int step) throws IOException {
         write(step);
-        awaitCommitted(step);
+        return awaitCommitted(step);
     }
 
+    /** The scheduler does not see what this process has open. */
     private void write(int step) throws IOException {
-        Files.writeString(directory.resolve("draft"), "step " + step);
-        rename(step);
-    }
-
-    private void rename(int step) throws IOException {
-        Files.move(directory.resolve("draft"), directory.resolve("restart." + step));
+        Files.move(Files.writeString(folder.resolve("draft"), "step " + step), directory.resolve("restart." + step));
     }
 
     private Job awaitCommitted(int step) {
@@ -219,7 +338,7 @@ class CheckpointsTest {
     }
 
     private static List<String> names(Job job) {
-        return job.checkpoints().stream().map(Job.Checkpoint::name).toList();
+        return job.archives(CHECKPOINT).stream().map(Job.Archive::name).toList();
     }
 
     private String output(int member) {
@@ -227,10 +346,12 @@ class CheckpointsTest {
     }
 
     private List<Path> archives(String member) {
+        return files(member + "/checkpoints-work");
+    }
+
+    private List<Path> files(String name) {
         try {
-            return FileTrees.list(folder.resolve(member).resolve("checkpoints-work")).stream()
-                    .sorted()
-                    .toList();
+            return FileTrees.list(folder.resolve(name)).stream().sorted().toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -8,7 +8,6 @@ import static org.consort.scheduler.Job.State.RUNNING;
 import static org.consort.scheduler.Job.State.SUCCEEDED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -66,6 +65,26 @@ class JobLifecycleTest {
     }
 
     @Test
+    void a_planned_stop_costs_no_attempt_and_repeats_no_job_that_runs_at_most_once() {
+        Job once = begun(JobLifecycle.submitted(JobSpec.of("true"), NOW));
+        Job last = begun(JobLifecycle.orphaned(
+                begun(JobLifecycle.submitted(JobSpec.of("true").attempts(2), NOW)), NOW));
+
+        assertEquals(LOST, JobLifecycle.handedOver(once, "stopped", NOW).state());
+        assertEquals(QUEUED, JobLifecycle.returned(once, "declined", NOW).state());
+        assertEquals(
+                2,
+                begun(JobLifecycle.handedOver(last, "stopped", NOW))
+                        .attempt()
+                        .orElseThrow()
+                        .number());
+        assertEquals(
+                CANCELLED,
+                JobLifecycle.handedOver(JobLifecycle.cancelled(last, NOW), "stopped", NOW)
+                        .state());
+    }
+
+    @Test
     void the_exit_code_decides_unless_somebody_cancelled_it() {
         Job running = begun(JobLifecycle.submitted(JobSpec.of("true"), NOW));
 
@@ -83,27 +102,24 @@ class JobLifecycleTest {
         Job done = JobLifecycle.ended(begun(queued), status(0), NOW);
 
         assertEquals(CANCELLED, JobLifecycle.cancelled(queued, NOW).state());
-        assertSame(done, JobLifecycle.cancelled(done, NOW));
+        assertEquals(SUCCEEDED, JobLifecycle.cancelled(done, NOW).state());
     }
 
     @Test
     void only_a_view_behind_the_entry_that_gave_the_job_away_tells_that_the_member_has_gone() {
-        Job running = begun(JobLifecycle.submitted(JobSpec.of("true"), NOW));
-
-        assertFalse(JobLifecycle.isOrphaned(running, view(14, "b"), 5), "a may have joined since");
-        assertFalse(JobLifecycle.isOrphaned(running, view(16, "a", "b"), 5));
-        assertTrue(JobLifecycle.isOrphaned(running, view(16, "b"), 5));
-        Job ofIncarnationBefore = JobLifecycle.written(JobLifecycle.begun(running, new MemberId("a", 6), NOW), 30);
+        assertFalse(JobLifecycle.hasLeft(A, 15, view(14, "b")), "a may have joined since");
+        assertFalse(JobLifecycle.hasLeft(A, 15, view(16, "a", "b")));
+        assertTrue(JobLifecycle.hasLeft(A, 15, view(16, "b")));
         assertTrue(
-                JobLifecycle.isOrphaned(ofIncarnationBefore, view(14, "a", "b"), 5), "a has started a new incarnation");
+                JobLifecycle.hasLeft(new MemberId("a", 6), 25, view(14, "a", "b")), "a has started a new incarnation");
     }
 
     @Test
     void a_job_is_the_same_when_it_is_read_again() {
         JobSpec spec = JobSpec.of("sh", "-c", "a = b\\\n\t#é\u2028", "")
                 .id("j-1")
-                .directory(" /tmp/with blank ")
-                .environment("X.Y", " = ")
+                .directory("/tmp/with blank ")
+                .environment("X_Y", " = ")
                 .environment("EMPTY", "")
                 .limits(JobLimits.NONE
                         .time(Duration.ofMillis(1500))
@@ -113,8 +129,11 @@ class JobLifecycleTest {
                 .at(new JobTarget(Optional.of("b"), Map.of("role", "worker")))
                 .after("x", "y")
                 .attempts(3)
-                .ranks(4)
-                .checkpoint("restart.{a,b}*", 3);
+                .ranks(4);
+        Job saving = JobLifecycle.written(
+                JobLifecycle.submitted(JobSpec.of("x").id("j-1").checkpoint("r.{a,b}*/done", 3), NOW), 10);
+        Job returned = JobLifecycle.handedOver(begun(saving), "stopped", NOW);
+        assertEquals(returned, read(returned, 99));
         Job queued = JobLifecycle.written(JobLifecycle.submitted(spec, NOW), 10);
         Job running = JobLifecycle.written(JobLifecycle.begun(queued, A, NOW), 20);
 
@@ -142,6 +161,11 @@ class JobLifecycleTest {
         assertThrows(IllegalArgumentException.class, () -> JobSpec.of("x").environment("A=B", ""));
         assertThrows(IllegalArgumentException.class, () -> JobSpec.of("x").attempts(0));
         assertThrows(IllegalArgumentException.class, () -> JobSpec.of("x").ranks(0));
+        assertThrows(IllegalArgumentException.class, () -> JobSpec.of("x").directory("relative"));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> JobSpec.of("x").directory("/shared").checkpoint("r", 2));
+        assertThrows(IllegalArgumentException.class, () -> JobSpec.of("x").checkpoint("/r", 2));
         assertThrows(IllegalArgumentException.class, () -> JobSpec.of("x").checkpoint("../r.*", 2));
         assertThrows(IllegalArgumentException.class, () -> JobSpec.of("x").checkpoint("r.[", 2));
         assertThrows(IllegalArgumentException.class, () -> JobSpec.of("x").checkpoint("r.*", 0));
@@ -149,8 +173,8 @@ class JobLifecycleTest {
     }
 
     @Test
-    void the_oldest_finished_jobs_are_forgotten_but_not_those_that_others_wait_for() {
-        JobBoard board = new JobBoard();
+    void the_oldest_finished_jobs_are_forgotten_but_not_those_that_others_wait_for_or_that_have_files() {
+        JobBoard board = new JobBoard("j2"::equals);
         for (int i = 1; i <= 5; i++) {
             board.put(version(
                     JobLifecycle.skipped(JobLifecycle.submitted(JobSpec.of("x").id("j" + i), NOW), "", NOW), i));
@@ -158,8 +182,8 @@ class JobLifecycleTest {
         board.put(version(JobLifecycle.submitted(JobSpec.of("x").id("waits").after("j1"), NOW), 6));
 
         assertEquals(
-                List.of("j2", "j3"),
-                board.excessHistory(3).stream().map(VersionedJob::id).toList());
+                List.of("j3", "j4"),
+                board.excessHistory(2).stream().map(VersionedJob::id).toList());
         assertEquals(List.of(), board.excessHistory(5));
     }
 

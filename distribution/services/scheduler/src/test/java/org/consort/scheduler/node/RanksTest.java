@@ -39,7 +39,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members a and b have two slots each. Only a is an operator, so it runs the commands of jobs with several ranks. */
-@EnabledOnOs(value = OS.LINUX, disabledReason = "jobs need setsid and /proc")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "jobs run only on Linux")
 class RanksTest {
 
     @TempDir
@@ -60,21 +60,27 @@ class RanksTest {
     }
 
     @Test
-    void the_command_starts_processes_on_the_members_in_its_host_file() {
+    void the_command_starts_processes_on_the_members_in_its_host_file() throws Exception {
         String line =
-                "cat $CONSORT_HOSTFILE; consort-rsh c true; consort-rsh b 'echo $CONSORT_RANKS ${CONSORT_FAMILY%//*}; exit 7'";
-        get(scheduler.submit(JobSpec.shell(line).id("wide").ranks(4).attempts(2)));
+                "cat $CONSORT_HOSTFILE; consort-rsh c true; consort-rsh b 'echo $CONSORT_RANKS $(cat input); touch b; exit 7'";
+        members.submit(
+                0,
+                JobSpec.shell(line).id("wide").ranks(4).attempts(2),
+                Files.writeString(folder.resolve("input"), "is here too"));
 
         Job job = get(scheduler.finished("wide"));
 
-        assertEquals(List.of(FAILED, 7, 1), List.of(job.state(), job.exitCode().orElse(0), JobLifecycle.starts(job)));
+        assertEquals(
+                List.of(FAILED, 7, 1), List.of(job.state(), job.exitCode().orElse(0), JobLifecycle.usedAttempts(job)));
         assertEquals(
                 List.of(
                         "localhost slots=2",
                         "b slots=2",
                         "consort-rsh: 'c' is not in $CONSORT_HOSTFILE",
-                        "4 " + folder.resolve("b")),
+                        "4 is here too"),
                 get(scheduler.output("wide")).orElseThrow().text().lines().toList());
+        assertFalse(
+                Files.exists(members.fetch("wide", folder.resolve("result")).resolve("b")), "b has its own directory");
     }
 
     @Test
@@ -131,22 +137,49 @@ class RanksTest {
     @Test
     @Tag("full")
     void a_member_that_leaves_ends_the_attempt_even_if_nothing_runs_there() {
-        get(scheduler.submit(JobSpec.shell("[ $CONSORT_ATTEMPT = 2 ] || sleep 1000")
+        get(scheduler.submit(JobSpec.shell("! mkdir " + folder + "/once || sleep 1000")
                 .id("wide")
                 .ranks(4)
                 .attempts(2)));
-        members.await("wide", "runs", job -> job.state() == RUNNING);
+        AWAIT.until("it runs", () -> Files.exists(folder.resolve("once")));
 
         members.leave(1);
 
-        assertRunsAgain("member b left the group during attempt 1");
+        assertRunsAgain("member b was stopped");
+    }
+
+    @Test
+    void a_member_that_stops_has_the_whole_job_handed_over() throws Exception {
+        ProcessHandle rank = startRankAtB();
+
+        members.handOver(1, Duration.ofMinutes(1));
+
+        assertFalse(rank.isAlive());
+        assertRunsAgain("member b was stopped");
+        assertEquals(1, JobLifecycle.usedAttempts(get(scheduler.job("wide")).orElseThrow()));
+    }
+
+    @Test
+    @Tag("full")
+    void at_a_planned_stop_the_other_ranks_have_as_long_to_exit_as_the_first() {
+        String rank = "trap 'sleep 6; touch saved; exit' TERM; touch up; sleep 1000 & wait";
+        get(scheduler.submit(JobSpec.of("sh", "-c", "consort-rsh b \"$0\"", rank)
+                .id("wide")
+                .directory(folder.toString())
+                .ranks(4)
+                .attempts(2)));
+        AWAIT.until("it runs at b", () -> Files.exists(folder.resolve("up")));
+
+        members.handOver(0, Duration.ofMinutes(1));
+
+        assertTrue(Files.exists(folder.resolve("saved")));
     }
 
     @Test
     void a_failure_that_a_lost_member_has_caused_is_not_the_result() throws Exception {
         startRankAtB();
 
-        members.scheduler(1).close();
+        members.scheduler(1).abort();
 
         assertRunsAgain("the ranks on member b were lost");
     }
@@ -179,19 +212,26 @@ class RanksTest {
         Recipient server = members.group(from)
                 .subject(RemoteShellServer.SUBJECT)
                 .to(members.group(at).self());
-        return get(Outcome.of(server.ask(RemoteShellServer.request(job, Optional.of("true")), Duration.ofMinutes(1))))
+        return get(Outcome.of(server.ask(RemoteShellServer.run(job, 99, 0, "true"), Duration.ofMinutes(1))))
                 .isDone();
     }
 
     private ProcessHandle startRankAtB() {
-        String line = "[ $CONSORT_ATTEMPT = 2 ] || consort-rsh b 'echo $$ > draft; mv draft pid; exec sleep 1000'";
+        String line = "! mkdir once || consort-rsh b 'exec sleep 1001'";
         get(scheduler.submit(JobSpec.shell(line)
                 .id("wide")
                 .directory(folder.toString())
                 .ranks(4)
                 .attempts(2)));
-        AWAIT.until("it runs at b", () -> Files.exists(folder.resolve("pid")));
-        return ProcessHandle.of(Long.parseLong(read("pid"))).orElseThrow();
+        AWAIT.until("it runs at b", () -> rank().isPresent());
+        return rank().orElseThrow();
+    }
+
+    private static Optional<ProcessHandle> rank() {
+        return ProcessHandle.current()
+                .descendants()
+                .filter(process -> process.info().commandLine().orElse("").endsWith("/sleep 1001"))
+                .findFirst();
     }
 
     private void assertRunsAgain(String why) {

@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -50,7 +49,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Schedulers of three members, with real commands. Member c runs none. */
-@EnabledOnOs(value = OS.LINUX, disabledReason = "jobs need setsid and /proc")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "jobs run only on Linux")
 class SchedulerTest {
 
     private static final int KEPT = 50;
@@ -157,17 +156,18 @@ class SchedulerTest {
     void a_scheduler_that_stops_reports_the_jobs_that_it_ends() throws Exception {
         Scheduler scheduler = members.at(2);
         members.scheduler(1).resize(NONE);
-        JobSpec spec = JobSpec.shell("echo up >> " + folder + "/runs; [ $CONSORT_ATTEMPT = 2 ] || exec sleep 1000");
+        JobSpec spec = JobSpec.shell("echo up >> " + folder + "/runs; [ -e " + folder + "/go ] || exec sleep 1000");
         get(scheduler.submit(spec.id("once")));
         get(scheduler.submit(spec.id("again").attempts(2)));
         AWAIT.until("both run at a", () -> lines("runs").size() == 2);
 
         members.scheduler(0).close();
+        write("go");
         members.scheduler(1).resize(TWO);
 
         Job lost = get(scheduler.finished("once"));
         assertEquals(LOST, lost.state());
-        assertEquals("the scheduler of member a was stopped during attempt 1", lost.detail());
+        assertEquals("member a was stopped during attempt 1", lost.detail());
         assertEquals(SUCCEEDED, get(scheduler.finished("again")).state());
     }
 
@@ -344,7 +344,9 @@ class SchedulerTest {
 
         assertEquals(LOST, get(scheduler.finished("once")).state());
         assertEquals(SUCCEEDED, get(scheduler.finished("again")).state());
-        assertEquals(Set.of("once 1", "again 1", "again 2"), Set.copyOf(lines("runs")));
+        assertEquals(
+                List.of("again 1", "again 1", "once 1"),
+                lines("runs").stream().sorted().toList());
     }
 
     @Test

@@ -1,9 +1,14 @@
 package org.consort.scheduler.node;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -13,7 +18,9 @@ import org.consort.GroupSettings;
 import org.consort.Node;
 import org.consort.NodeSettings;
 import org.consort.database.Database;
+import org.consort.internal.Tar;
 import org.consort.scheduler.Job;
+import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.Scheduler;
 import org.consort.testkit.transport.Await;
 
@@ -49,7 +56,7 @@ final class TestMembers implements AutoCloseable {
                     .with("security.secrets", secrets.toString()));
             groups.add(group);
             group.joined().join();
-            schedulers.add(new GroupScheduler(group, folder.resolve(name).toString(), folder.resolve(name), capacity));
+            schedulers.add(new GroupScheduler(group, folder.resolve(name), () -> Set.of(secrets), capacity));
         }
     }
 
@@ -104,9 +111,32 @@ final class TestMembers implements AutoCloseable {
                 member,
                 new GroupScheduler(
                         groups.get(member),
-                        folder.resolve("again").toString(),
                         folder.resolve(groups.get(member).self().name()),
+                        Set::of,
                         capacity));
+    }
+
+    /** Returns when a member has handed its jobs over, as before a planned stop. */
+    void handOver(int member, Duration limit) {
+        AWAIT.until(
+                "it has handed over", () -> scheduler(member).handOver(limit).isEmpty());
+    }
+
+    /** Submits a job whose input is a directory. */
+    Job submit(int member, JobSpec spec, Path input) throws IOException {
+        try (InputStream archive = Tar.pack(input)) {
+            return get(at(member).submit(spec, archive));
+        }
+    }
+
+    /** Unpacks the newest archive of a job, at the last member. */
+    Path fetch(String id, Path directory) throws IOException {
+        Scheduler scheduler = at(nodes.size() - 1);
+        try (OutputStream out = Tar.unpack(Files.createDirectory(directory))) {
+            get(scheduler.fetch(
+                    id, get(scheduler.job(id)).orElseThrow().archives().get(0).sha256(), out));
+        }
+        return directory;
     }
 
     /** Makes the member leave. */
@@ -115,9 +145,9 @@ final class TestMembers implements AutoCloseable {
     }
 
     @Override
-    public void close() throws Exception {
+    public void close() {
         for (GroupScheduler scheduler : schedulers) {
-            scheduler.close();
+            scheduler.abort();
         }
         nodes.forEach(Node::close);
     }

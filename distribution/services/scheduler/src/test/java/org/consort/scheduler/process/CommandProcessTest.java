@@ -4,20 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletableFuture;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.consort.MemberId;
 import org.consort.scheduler.Job;
@@ -25,35 +24,78 @@ import org.consort.scheduler.JobLimits;
 import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.process.CommandProcess.Invocation;
 import org.consort.testkit.transport.Await;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs real processes. */
-@EnabledOnOs(value = OS.LINUX, disabledReason = "jobs need setsid and /proc")
+/** Runs real processes, in namespaces if this machine has them, and without. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "jobs run only on Linux")
 class CommandProcessTest {
 
-    private static final int TIMEOUT_SECONDS = 60;
+    private static final Await AWAIT = Await.real(60_000);
+    private static final Containment.Launcher PLAIN = new Containment.Launcher(List.of(), "", List.of());
 
-    /** Reports its pid, then runs longer than any test and ignores SIGTERM. */
-    private static final String STUBBORN = "trap \"\" TERM; echo $$ > %s; while :; do sleep 1; done";
+    /** Ignores SIGTERM, and has neither its environment nor its process group. */
+    private static final String STUBBORN = "env -i bash -c 'trap \"\" TERM; set -m; sleep 1002 & echo up; wait'";
 
     @TempDir
     private Path folder;
 
-    @Test
-    void a_command_has_its_directory_its_environment_its_exit_code_and_one_output() throws Exception {
-        ExitStatus status =
-                run(JobSpec.shell("pwd; echo $COLOUR $CONSORT_JOB $CONSORT_ATTEMPT $CONSORT_TOKEN >&2; exit 7")
-                        .id("paint")
-                        .directory(folder.toRealPath().toString())
-                        .environment("COLOUR", "red  blue"));
+    private Containment.Launcher contained;
+    private int commands;
+
+    @BeforeEach
+    void probe() throws Exception {
+        Path secret = Files.writeString(folder.resolve("secret"), "outside the home");
+        Files.writeString(Files.createDirectory(folder.resolve("home")).resolve("token"), "in the home");
+        contained = new Containment(folder, () -> Set.of(folder.resolve("home"), secret, folder.resolve("none")))
+                .launcher();
+    }
+
+    private Containment.Launcher launcher(boolean hasNamespaces) {
+        assumeTrue(!hasNamespaces || contained.hasNamespaces(), contained.failure());
+        return hasNamespaces ? contained : PLAIN;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_command_has_its_directory_its_environment_its_exit_code_and_one_output(boolean hasNamespaces)
+            throws Exception {
+        JobSpec spec = JobSpec.shell("pwd; echo \"$COLOUR\" $CONSORT_JOB $CONSORT_ATTEMPT $CONSORT_TOKEN >&2; exit 7")
+                .id("paint")
+                .directory(folder.toRealPath().toString())
+                .environment("COLOUR", "red  'blue'");
+
+        ExitStatus status = end(start(spec, launcher(hasNamespaces)));
 
         assertEquals(OptionalInt.of(7), status.exitCode());
         assertEquals(
-                folder.toRealPath() + "\nred blue paint 1 42\n", status.output().text());
+                folder.toRealPath() + "\nred  'blue' paint 1 42\n",
+                status.output().text());
+    }
+
+    @Test
+    void a_command_sees_its_own_directory_but_no_secret_and_no_other_process() throws Exception {
+        String line =
+                "pwd; touch own; umount $1/home $1/secret; cat $1/secret $1/home/token /proc/1/root$1/home/token /proc/1/cwd/../../../token;"
+                        + " ls $1/home /../..$1/home; grep -l jav[a] /proc/*/comm; rm -rf $1/home/*; true";
+
+        String output = end(start(
+                        JobSpec.of("sh", "-c", "exec 2>/dev/null; " + line, "-", folder.toString()), launcher(true)))
+                .output()
+                .text();
+
+        assertEquals(
+                List.of("/job"),
+                output.lines()
+                        .filter(each -> !each.isEmpty() && !each.endsWith(":"))
+                        .toList());
+        assertTrue(Files.exists(folder.resolve("home/1/job/own")));
+        assertTrue(Files.exists(folder.resolve("home/token")));
     }
 
     @Test
@@ -67,23 +109,29 @@ class CommandProcessTest {
     void the_end_of_the_output_is_kept_and_the_rest_is_counted() throws Exception {
         ExitStatus status = run(JobSpec.shell("seq 100000").limits(JobLimits.NONE.output(14)));
 
-        assertEquals("99999\n100000\n".substring(0, 13), status.output().text().substring(1));
+        assertEquals("\n99999\n100000\n", status.output().text());
         assertEquals(588895, status.output().total());
     }
 
     @Test
-    void a_command_that_is_not_there_fails_with_the_words_for_it() throws Exception {
+    void a_missing_program_is_the_commands_failure_but_a_missing_directory_is_not() throws Exception {
         ExitStatus status = run(JobSpec.of("no-such-command"));
 
         assertEquals(OptionalInt.of(127), status.exitCode());
         assertTrue(
                 status.output().text().contains("no-such-command"),
                 status.output().text());
-        assertThrows(IOException.class, () -> run(JobSpec.of("true").directory("/no/such/directory")));
+        String why = assertThrows(
+                        IOException.class,
+                        () -> run(JobSpec.of("true")
+                                .directory("/no/such/directory")
+                                .limits(JobLimits.NONE.output(0))))
+                .getMessage();
+        assertTrue(why.contains("/no/such/directory"), why);
     }
 
     @Test
-    void limits_hold_and_one_that_cannot_be_set_is_told() throws Exception {
+    void limits_hold() throws Exception {
         ExitStatus hungry = run(JobSpec.shell("head -c 200000000 /dev/zero | tail -c 150000000 | wc -c")
                 .limits(JobLimits.NONE.memory(50 << 20)));
         ExitStatus busy = run(JobSpec.shell("while :; do :; done").limits(JobLimits.NONE.cpu(Duration.ofSeconds(1))));
@@ -93,131 +141,119 @@ class CommandProcessTest {
     }
 
     @Test
-    @Tag("full")
-    void a_limit_that_the_machine_does_not_allow_is_not_ignored() throws Exception {
-        List<String> command = new ArrayList<>(List.of("sh", "-c", "ulimit -v 100000; exec \"$@\"", "confined"));
-        if (System.getProperty("user.name").equals("root")) {
-            // Root is exempt from the limits.
-            command.addAll(0, List.of("setpriv", "--reuid=65534", "--clear-groups"));
+    void a_time_limit_ends_a_command_without_an_environment() throws Exception {
+        ExitStatus status =
+                run(JobSpec.of("env", "-i", "sleep", "1002").limits(JobLimits.NONE.time(Duration.ofMillis(200))));
+
+        assertEquals(new ExitStatus(OptionalInt.empty(), "killed at its time limit of 0.2 s", status.output()), status);
+        assertFalse(isAnyRunning());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void what_ignores_sigterm_is_killed(boolean hasNamespaces) throws Exception {
+        CommandProcess run =
+                startUp(JobSpec.shell((hasNamespaces ? "setsid " : "") + STUBBORN), launcher(hasNamespaces));
+
+        run.end("enough", Duration.ofMillis(200));
+
+        assertEquals("enough", end(run).why());
+        assertFalse(isAnyRunning());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"exit 0", "kill 0", "kill -KILL 0"})
+    void what_it_leaves_in_the_background_goes_with_it(String last) throws Exception {
+        for (Containment.Launcher launcher : List.of(contained, PLAIN)) {
+            ExitStatus status = end(start(JobSpec.shell("(" + STUBBORN + " &) | head -n 1; " + last), launcher));
+
+            assertEquals("up\n", status.output().text());
+            assertFalse(isAnyRunning());
         }
-        JobSpec spec = JobSpec.of("echo", "ran").limits(JobLimits.NONE.memory(200 << 20));
-        command.addAll(CommandProcess.commandOf(spec, new Invocation(spec.command(), Map.of())));
-
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(125, process.waitFor(), said);
-        assertTrue(said.contains("ulimit"), said);
     }
 
     @Test
-    @Tag("full")
-    void at_the_time_limit_all_that_it_has_started_is_ended() throws Exception {
-        Path child = folder.resolve("child");
-        ExitStatus status = run(JobSpec.shell("setsid sh -c '" + STUBBORN.formatted(child) + "' & wait")
-                .limits(JobLimits.NONE.time(Duration.ofSeconds(2))));
+    void without_namespaces_a_command_that_kills_its_guard_is_still_ended() throws Exception {
+        CommandProcess run =
+                startUp(JobSpec.shell("kill -KILL $(cut -d' ' -f6 /proc/$$/stat); echo up; exec sleep 1002"), PLAIN);
 
-        assertEquals(OptionalInt.empty(), status.exitCode());
-        assertTrue(status.why().contains("time limit of 2.0 s"), status.why());
-        assertFalse(isAlive(child));
+        run.end("enough", Duration.ZERO);
+
+        end(run);
+        assertFalse(isAnyRunning());
     }
 
-    @Test
-    void what_it_leaves_in_the_background_goes_with_it() throws Exception {
-        Path child = folder.resolve("child");
-        ExitStatus status = run(JobSpec.shell("sh -c '" + STUBBORN.formatted(child) + "' & until [ -s " + child
-                + " ]; do sleep 0.1; done; echo done"));
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_program_may_say_good_bye_after_its_script_has_ended(boolean hasNamespaces) throws Exception {
+        CommandProcess run = startUp(
+                JobSpec.shell("sh -c 'trap \"sleep 0.2; echo bye; exit\" TERM; echo up; sleep 1002 & wait'; true"),
+                launcher(hasNamespaces));
 
-        assertEquals(OptionalInt.of(0), status.exitCode());
-        assertEquals("done\n", status.output().text());
-        assertFalse(isAlive(child));
+        run.end("enough", Duration.ofMinutes(1));
+
+        assertEquals("up\nbye\n", end(run).output().text());
+        assertTrue(run.wasGentle());
     }
 
-    @Test
-    void one_that_is_ended_may_say_good_bye() throws Exception {
-        Path ready = folder.resolve("ready");
-        CompletableFuture<ExitStatus> ended = new CompletableFuture<>();
-        CommandProcess run = begin(
-                job(JobSpec.shell(
-                        "trap 'echo bye; exit 3' TERM; echo $$ > " + ready + "; while :; do sleep 0.1; done")),
-                tree(),
-                ended);
-        await(ready);
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_pause_stops_every_writer_unless_a_checkpoint_is_open(boolean hasNamespaces) throws Exception {
+        String line =
+                "exec 3>restart; echo up; until [ -e close ]; do sleep 0.02; done; exec 3>&-; while :; do echo >>log; done";
+        CommandProcess run = startUp(JobSpec.shell(line).checkpoint("restart", 1), launcher(hasNamespaces));
+        File log = folder.resolve("home/1/job/log").toFile();
+        assertEquals(Optional.of(Path.of("restart")), run.openCheckpoint());
+        assertFalse(run.pause());
+        run.resume();
+        Files.createFile(folder.resolve("home/1/job/close"));
+        AWAIT.until("it writes", log::exists);
 
-        run.end("enough");
+        assertTrue(run.pause());
+        long bytes = log.length();
+        run(JobSpec.of("true"));
+        assertEquals(bytes, log.length());
 
-        ExitStatus status = ended.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        assertEquals("enough", status.why());
-        assertTrue(status.output().text().endsWith("bye\n"), status.output().text());
-    }
-
-    @Test
-    void the_reaper_ends_a_process_tree_whose_root_died_and_leaves_others_alone() throws Exception {
-        Path orphan = folder.resolve("orphan");
-        Path stranger = folder.resolve("stranger");
-        CompletableFuture<ExitStatus> ended = new CompletableFuture<>();
-        OrphanReaper reaper = tree().startReaper();
-        OrphanReaper relieved = tree().startReaper();
-        begin(job(JobSpec.shell(STUBBORN.formatted(orphan))), tree().of("job"), ended);
-        CommandProcess other = begin(
-                job(JobSpec.shell("echo $$ > " + stranger + "; sleep 1000")),
-                new ProcessTree(folder + "/b//"),
-                new CompletableFuture<>());
-        await(orphan);
-        await(stranger);
-
-        relieved.close();
-        assertEquals(0, relieved.process().waitFor());
-        assertTrue(isAlive(orphan));
-        // The operating system does this when a process dies.
-        reaper.process().getOutputStream().close();
-
-        ended.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        assertFalse(isAlive(orphan));
-        assertTrue(isAlive(stranger));
-        other.end("test over");
+        run.resume();
+        AWAIT.until("it continues", () -> log.length() > bytes);
+        run.end("enough", Duration.ZERO);
+        end(run);
     }
 
     private ExitStatus run(JobSpec spec) throws Exception {
-        CompletableFuture<ExitStatus> ended = new CompletableFuture<>();
-        begin(job(spec), tree().of(spec.id()), ended);
-        return ended.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        return end(start(spec, contained));
     }
 
-    private static CommandProcess begin(Job job, ProcessTree tree, CompletableFuture<ExitStatus> ended)
-            throws IOException {
-        return CommandProcess.begin(job, new Invocation(job.spec().command(), Map.of()), tree, ended);
+    private static ExitStatus end(CommandProcess run) throws Exception {
+        return run.ended().get(1, TimeUnit.MINUTES);
     }
 
-    private ProcessTree tree() {
-        return new ProcessTree(folder + "//");
+    private CommandProcess startUp(JobSpec spec, Containment.Launcher launcher) throws IOException {
+        CommandProcess run = start(spec, launcher);
+        AWAIT.until("it is up", () -> run.output().text().equals("up\n"));
+        return run;
     }
 
-    private static Job job(JobSpec spec) {
-        return new Job(
+    private CommandProcess start(JobSpec spec, Containment.Launcher launcher) throws IOException {
+        Path attempt = folder.resolve("home/" + ++commands);
+        Job job = new Job(
                 spec,
                 41,
                 Job.State.RUNNING,
-                Optional.of(new Job.Attempt(1, new MemberId("a", 1), 42, Instant.EPOCH, false, Map.of())),
+                Optional.of(new Job.Attempt(1, new MemberId("a", 1), 42, Instant.EPOCH, false, Map.of(), false)),
                 Instant.EPOCH,
                 Optional.empty(),
                 OptionalInt.empty(),
                 "",
                 List.of());
+        Path directory = Files.createDirectories(attempt.resolve("job"));
+        return CommandProcess.start(
+                job, new Invocation(spec.command(), Map.of(), directory, attempt.resolve("scratch")), launcher);
     }
 
-    private static void await(Path file) {
-        Await.real(TIMEOUT_SECONDS * 1000L)
-                .until(file + " is there", () -> file.toFile().length() > 0);
-    }
-
-    /** A zombie counts as dead: it only waits for its parent to collect the exit code. */
-    private static boolean isAlive(Path pidFile) throws IOException {
-        Path status = Path.of("/proc", Files.readString(pidFile).trim(), "status");
-        try {
-            return !Files.readString(status).contains("State:\tZ");
-        } catch (NoSuchFileException e) {
-            return false;
-        }
+    /** A zombie has no command line. */
+    private static boolean isAnyRunning() {
+        return ProcessHandle.allProcesses()
+                .anyMatch(process -> process.info().commandLine().orElse("").endsWith("/sleep 1002"));
     }
 }

@@ -1,0 +1,43 @@
+package org.consort.shell;
+
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+
+/** A body in chunks, each with its length, and then a length of 0. So a client that dies can't be taken for one that has sent everything. */
+final class ChunkedInput extends InputStream {
+
+    private final DataInputStream in;
+    private int leftBytes;
+    private boolean hasEnded;
+
+    ChunkedInput(DataInputStream in) {
+        this.in = in;
+    }
+
+    @Override
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    }
+
+    @Override
+    public int read(byte[] bytes, int offset, int length) throws IOException {
+        try {
+            if (leftBytes == 0 && !hasEnded) {
+                leftBytes = in.readInt();
+                hasEnded = leftBytes <= 0;
+            }
+            if (hasEnded) {
+                return -1;
+            }
+            int next = Math.min(length, leftBytes);
+            in.readFully(bytes, offset, next);
+            leftBytes -= next;
+            return next;
+        } catch (EOFException e) {
+            throw new IOException("the client has disconnected before the end of its upload", e);
+        }
+    }
+}

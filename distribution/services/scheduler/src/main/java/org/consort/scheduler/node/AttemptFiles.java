@@ -1,0 +1,379 @@
+package org.consort.scheduler.node;
+
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.consort.Group;
+import org.consort.Member;
+import org.consort.NotExecutedException;
+import org.consort.internal.Tar;
+import org.consort.scheduler.CheckpointPolicy;
+import org.consort.scheduler.Job;
+import org.consort.scheduler.Job.Archive.Kind;
+import org.consort.scheduler.checkpoint.ArchiveId;
+import org.consort.scheduler.checkpoint.CheckpointStore;
+import org.consort.scheduler.checkpoint.CheckpointTransfer;
+import org.consort.scheduler.checkpoint.JobDirectory;
+import org.consort.scheduler.node.CheckpointRow.Manifest;
+import org.consort.scheduler.process.CommandProcess;
+import org.consort.spi.Blocking;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Restores a job's own directory before its command starts, and saves it as checkpoints and as the result. The methods block. Not thread-safe. */
+final class AttemptFiles {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AttemptFiles.class);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long OPEN_TOO_LONG_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final int TRIES = 3;
+    private static final long LONG_PAUSE_MILLIS = 250;
+
+    /** Watching and pausing a job take at most a tenth of its time. */
+    private static final int REST_FACTOR = 9;
+
+    private final Job job;
+    private final Job.Attempt attempt;
+    private final JobSlot.Context context;
+    private final CheckpointReplicator replicator;
+    private final JobDirectory directory;
+    private String origin = "";
+    private String problem = "";
+
+    /** The number of the uncommitted archive, or else of the next one. */
+    private long sequence = 1;
+
+    private long backoffNanos = POLL_NANOS;
+    private long restUntilNanos = System.nanoTime();
+    private long closedAtNanos = System.nanoTime();
+    private JobDirectory.Matches packed = JobDirectory.Matches.NONE;
+    private Optional<Manifest> uncommitted = Optional.empty();
+
+    AttemptFiles(Job job, JobSlot.Context context) {
+        this.job = job;
+        this.attempt = job.attempt().orElseThrow();
+        this.context = context;
+        this.replicator = context.replicator();
+        this.directory = context.folders().directory(job);
+    }
+
+    /** Where this attempt has started, as a message for operators; empty for the first one. */
+    String origin() {
+        return origin;
+    }
+
+    /** Unpacks the newest archive that a member has, and returns it. Without one, the directory is empty. Fails if the attempt is stopped meanwhile. */
+    Optional<Manifest> restore(CompletableFuture<?> stop) throws IOException, InterruptedException {
+        // This replica has applied the start of the attempt, so no earlier one can add a checkpoint.
+        CheckpointRow row = context.table().checkpoints().known(job.id());
+        sequence = Math.max(sequence, row.sequence());
+        Optional<Manifest> source = row.available(replicator.members()).stream().findFirst();
+        if (source.isEmpty() && !row.committed().isEmpty()) {
+            throw new IOException("no running member has its files");
+        }
+        Files.createDirectories(directory.path());
+        if (source.isPresent()) {
+            // Its files may be programs.
+            if (context.table()
+                    .attempts()
+                    .author(source.get())
+                    .filter(author -> context.group().isOperator(author.name()))
+                    .isEmpty()) {
+                throw new IOException(source.get().name() + " was not written by a member in security.operators");
+            }
+            directory.restore(out -> replicator.read(source.get(), new FilterOutputStream(out) {
+                @Override
+                public void write(byte[] bytes, int offset, int length) throws IOException {
+                    if (stop.isDone()) {
+                        throw new CancellationException();
+                    }
+                    out.write(bytes, offset, length);
+                }
+            }));
+        }
+        Optional<CheckpointPolicy> policy = job.spec().checkpoint();
+        if (policy.isPresent()) {
+            packed = directory.find(policy.get());
+            origin = origin(source.filter(each -> each.kind() == Kind.CHECKPOINT), row);
+            note("");
+        }
+        return source;
+    }
+
+    private String origin(Optional<Manifest> checkpoint, CheckpointRow row) {
+        if (checkpoint.isEmpty()) {
+            // An earlier start has left its note.
+            return attempt.number() == 1 && row.token() == 0
+                    ? ""
+                    : "started over, because no checkpoint had been committed";
+        }
+        Manifest newest = row.committed().get(0);
+        return "resumed from " + checkpoint.get().name()
+                + (checkpoint.get().equals(newest)
+                        ? ""
+                        : ", because no member has an intact copy of the later " + newest.name());
+    }
+
+    /** Saves checkpoints until the command has ended. If it writes them faster than they are copied, some are skipped. */
+    void saveWhileRunning(CommandProcess process) throws InterruptedException {
+        while (!Blocking.await(process.ended(), Math.max(backoffNanos, restUntilNanos - System.nanoTime()))) {
+            try {
+                String hint = process.isEnding() ? "" : packIfChanged(process);
+                commit();
+                note(hint);
+                backoffNanos = POLL_NANOS;
+            } catch (IOException | UncheckedIOException | NotExecutedException e) {
+                report("its latest checkpoint is not saved", e);
+            }
+        }
+    }
+
+    /** Returns why there are no checkpoints, if the job's pattern or program seems to be at fault. */
+    private String packIfChanged(CommandProcess process) throws IOException, InterruptedException {
+        long beganNanos = System.nanoTime();
+        CheckpointPolicy policy = job.spec().checkpoint().orElseThrow();
+        JobDirectory.Matches found = directory.find(policy);
+        boolean hasChanged = found.newestSince(packed).isPresent();
+        Optional<Path> open = hasChanged ? process.openCheckpoint() : Optional.empty();
+        rest(beganNanos);
+        if (open.isPresent()) {
+            return beganNanos - closedAtNanos > OPEN_TOO_LONG_NANOS
+                    ? "its next checkpoint waits until " + open.get() + " is closed"
+                    : "";
+        } else if (hasChanged) {
+            packPaused(process, policy);
+        }
+        closedAtNanos = System.nanoTime();
+        return found.directory()
+                .filter(any -> found.files().isEmpty())
+                .map(name -> "it has no checkpoints, because " + name
+                        + " is a directory: the pattern must name the last file, as in '" + policy.pattern() + "/done'")
+                .orElse("");
+    }
+
+    private void packPaused(CommandProcess process, CheckpointPolicy policy) throws IOException, InterruptedException {
+        // These fail without a pause.
+        if (Tar.inspect(directory.path()).checkedBytes() > replicator.store().freeBytes()) {
+            abandonUncommitted();
+            throw new IOException(CheckpointStore.FULL);
+        }
+        long beganNanos = System.nanoTime();
+        JobDirectory.Matches found;
+        CheckpointStore.Draft draft;
+        try {
+            if (!process.pause()) {
+                return;
+            }
+            found = directory.find(policy);
+            draft = replicator.store().pack(directory, () -> !process.isEnding());
+        } catch (CancellationException isEnding) {
+            return;
+        } finally {
+            process.resume();
+            rest(beganNanos);
+        }
+        long pausedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
+        try (draft) {
+            Optional<Path> newest = found.newestSince(packed);
+            // The end of a command also ends its pause.
+            if (newest.isPresent() && !process.isEnding()) {
+                uncommitted =
+                        Optional.of(save(draft, Kind.CHECKPOINT, newest.get().toString()));
+                packed = found;
+                if (pausedMillis >= LONG_PAUSE_MILLIS) {
+                    LOG.info("job={} was paused for {} ms, to copy its directory", job.id(), pausedMillis);
+                }
+            }
+        }
+    }
+
+    private void rest(long beganNanos) {
+        long nowNanos = System.nanoTime();
+        restUntilNanos = nowNanos + REST_FACTOR * (nowNanos - beganNanos);
+    }
+
+    /**
+     * After the command's end, adds the checkpoint that is not committed yet. After a hand-over, that is the directory as it is now.
+     *
+     * @param wasGentle whether the command has left no half-written file
+     */
+    AttemptResult packLastCheckpoint(AttemptResult ended, boolean wasGentle) throws InterruptedException {
+        Optional<CheckpointPolicy> policy =
+                job.spec().checkpoint().filter(any -> ended.cause() == AttemptResult.Cause.HAND_OVER);
+        String note = "";
+        try {
+            Optional<Path> newest =
+                    policy.isPresent() ? directory.find(policy.get()).newestSince(packed) : Optional.empty();
+            if (newest.isPresent() && !wasGentle) {
+                throw new IOException(newest.get() + " was still open when the command was stopped");
+            } else if (newest.isPresent()) {
+                uncommitted = Optional.of(pack(Kind.CHECKPOINT, newest.get().toString()));
+            }
+        } catch (IOException | UncheckedIOException e) {
+            note = "its last checkpoint is not saved: " + JobDirectory.explain(e);
+            LOG.warn("job={} {}", job.id(), note);
+        }
+        return ended.with(uncommitted.stream().toList(), note);
+    }
+
+    /** Adds the result. Waits for disk space until that is no longer wanted. */
+    AttemptResult packResult(AttemptResult ended, CompletableFuture<?> giveUp) throws InterruptedException {
+        String omitted = "";
+        for (int tries = 1; ; tries++) {
+            try {
+                if (directory.isEmpty()) {
+                    return ended.with(ended.archives(), omitted);
+                }
+                omitted = JobLifecycle.join(omitted, omitted(directory.tidy()));
+                Manifest result = pack(Kind.RESULT, "result");
+                return ended.with(
+                        Stream.concat(ended.archives().stream(), Stream.of(result))
+                                .toList(),
+                        omitted);
+            } catch (IOException | UncheckedIOException e) {
+                report("its command has ended, but the result is not saved yet", e);
+                if (tries >= TRIES && !CheckpointStore.FULL.equals(e.getMessage())
+                        || Blocking.await(giveUp, backoffNanos)) {
+                    return ended.unsaved(whereResultIs(" (" + JobDirectory.explain(e) + ")"));
+                }
+            }
+        }
+    }
+
+    String whereResultIs(String reason) {
+        return "its result is not saved" + reason + ", but is in " + directory.path() + " on member "
+                + attempt.member().name();
+    }
+
+    /** Copies the last archives as far as that is possible now. They are committed in any case, since no later ones will come. */
+    AttemptResult copy(AttemptResult ended) throws InterruptedException {
+        if (context.group().state() != Group.State.ACTIVE) {
+            return ended;
+        }
+        // This member may be about to leave.
+        int copies = Math.max(
+                CheckpointReplicator.copies(job.spec()), ended.cause() == AttemptResult.Cause.HAND_OVER ? 2 : 1);
+        List<Manifest> copied = new ArrayList<>();
+        String note = "";
+        for (Manifest archive : ended.archives()) {
+            CheckpointReplicator.Copies made = replicator.replicate(archive, copies);
+            copied.add(made.archive());
+            if (archive.kind() == Kind.CHECKPOINT
+                    && made.archive().holders().size() < copies
+                    && !made.failures().isEmpty()) {
+                note = "its last checkpoint has too few copies (" + made.failures() + ")";
+                LOG.warn("job={} {}", job.id(), note);
+            }
+        }
+        return ended.with(copied, note);
+    }
+
+    private static String omitted(List<Path> files) {
+        return files.isEmpty()
+                ? ""
+                : "its result lacks '" + files.get(0) + "'"
+                        + (files.size() > 1 ? " and " + (files.size() - 1) + " more" : "")
+                        + ", because links must not leave the directory";
+    }
+
+    private Manifest pack(Kind kind, String name) throws IOException, InterruptedException {
+        try (CheckpointStore.Draft draft = replicator.store().pack(directory, () -> true)) {
+            return save(draft, kind, name);
+        }
+    }
+
+    private Manifest save(CheckpointStore.Draft draft, Kind kind, String name) throws IOException {
+        abandonUncommitted();
+        ArchiveId archive = new ArchiveId(job.id(), attempt.token(), sequence, draft.sha256());
+        Manifest manifest = new Manifest(
+                archive,
+                kind,
+                name,
+                attempt.number(),
+                draft.bytes(),
+                JobTable.now(),
+                List.of(attempt.member().name()));
+        draft.save(archive);
+        return manifest;
+    }
+
+    /** With the next change of the row, its copies become garbage, which may free the space for a later one. */
+    private void abandonUncommitted() {
+        if (uncommitted.isPresent()) {
+            uncommitted = Optional.empty();
+            sequence++;
+        }
+    }
+
+    private void commit() throws IOException, InterruptedException {
+        if (uncommitted.isPresent()) {
+            requireGroup();
+            Manifest copied = replicator
+                    .replicate(uncommitted.get(), CheckpointReplicator.copies(job.spec()))
+                    .all();
+            List<Member> members = replicator.members();
+            update(row -> row.with(copied, members), "");
+            sequence++;
+            uncommitted = Optional.empty();
+        }
+    }
+
+    /** Shows a failure in the job's state, and backs off. */
+    private void report(String what, Exception cause) throws InterruptedException {
+        String text = what + ": " + JobDirectory.explain(cause);
+        if (!text.equals(problem)) {
+            LOG.warn("job={} {}", job.id(), text);
+        }
+        backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
+        try {
+            update(row -> row, text);
+        } catch (IOException | NotExecutedException e) {
+            LOG.debug("job={} the next try reports the failure again", job.id(), e);
+        }
+    }
+
+    private void note(String text) throws IOException, InterruptedException {
+        CheckpointRow row = context.table().checkpoints().known(job.id());
+        if (!text.equals(problem) || row.token() != attempt.token()) {
+            update(same -> same, text);
+        }
+    }
+
+    private void update(UnaryOperator<CheckpointRow> change, String newProblem)
+            throws IOException, InterruptedException {
+        String note = JobLifecycle.join(origin, newProblem);
+        long least = sequence;
+        // After a failure, the row may have either text.
+        problem = newProblem.isEmpty() ? "unknown" : newProblem;
+        requireGroup();
+        CompletableFuture<Optional<CheckpointRow>> written = context.table()
+                .checkpoints()
+                .update(job.id(), attempt.token(), row -> change.apply(row).noted(attempt.token(), least, note));
+        while (!Blocking.await(written, POLL_NANOS)) {
+            requireGroup();
+        }
+        if (CheckpointTransfer.await(written).isEmpty()) {
+            throw new IOException("attempt " + attempt.number() + " is over");
+        }
+        problem = newProblem;
+    }
+
+    /** A request would wait for as long as the group is blocked, and the command may end meanwhile. Repeating it is safe. */
+    private void requireGroup() throws IOException {
+        if (context.group().state() != Group.State.ACTIVE) {
+            throw new IOException("this member can't reach its group");
+        }
+    }
+}

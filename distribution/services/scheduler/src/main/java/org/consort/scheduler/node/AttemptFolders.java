@@ -1,0 +1,111 @@
+package org.consort.scheduler.node;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.consort.internal.FileTrees;
+import org.consort.scheduler.Job;
+import org.consort.scheduler.checkpoint.JobDirectory;
+import org.consort.spi.MalformedException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The folders in which attempts run at this member, each named after its job and token. A folder is deleted only when the table shows that nobody
+ * needs it. So the files of a job that was lost here survive a restart of the node. Thread-safe.
+ */
+record AttemptFolders(Path root) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AttemptFolders.class);
+    private static final Pattern NAME = Pattern.compile("([A-Za-z0-9._-]{1,64})\\.([0-9]{1,18})");
+
+    Path of(Job job) {
+        return root.resolve(job.id() + "." + job.attempt().orElseThrow().token());
+    }
+
+    JobDirectory directory(Job job) {
+        return new JobDirectory(of(job).resolve("job"));
+    }
+
+    /** Keeps the end of an attempt for the next scheduler, in case this one can't record it. */
+    void write(Job job, AttemptResult result) {
+        try {
+            Files.move(
+                    Files.write(of(job).resolve("draft"), result.write()),
+                    of(job).resolve("ended"),
+                    StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            LOG.debug("job={} only this scheduler can record its end", job.id(), e);
+        }
+    }
+
+    /** Empty if the attempt had not ended when its scheduler did. */
+    Optional<AttemptResult> read(Job job) {
+        try {
+            return Optional.of(AttemptResult.read(Files.readAllBytes(of(job).resolve("ended"))));
+        } catch (IOException | MalformedException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Deletes what is no longer needed. Blocks. A failure is repeated in the next call. */
+    void sweep(JobTable table, String self) {
+        try {
+            for (Path folder : FileTrees.list(root)) {
+                Matcher name = NAME.matcher(folder.getFileName().toString());
+                if (name.matches() && !isNeeded(table, self, name.group(1), Long.parseLong(name.group(2)))) {
+                    delete(folder);
+                }
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("can't clean up {} now", root, e);
+        }
+    }
+
+    /** A folder that resists is renamed, so that it is not tried again and again. */
+    static void delete(Path folder) {
+        try {
+            // The last processes of a killed attempt may still have been writing.
+            boolean isGone = JobDirectory.remove(folder);
+            if (!isGone && !JobDirectory.remove(folder)) {
+                LOG.warn(
+                        "can't delete {}: do that yourself",
+                        Files.move(folder, folder.resolveSibling(folder.getFileName() + ".garbage")));
+            }
+        } catch (IOException e) {
+            LOG.debug("can't delete {} now", folder, e);
+        }
+    }
+
+    private boolean isNeeded(JobTable table, String self, String id, long token) throws IOException {
+        if (table.revision() < token) {
+            return true;
+        }
+        Optional<Job> known = table.known(id).map(VersionedJob::job);
+        Job job = known.filter(found ->
+                        found.attempt().filter(last -> last.token() == token).isPresent())
+                .orElse(null);
+        if (job == null) {
+            // A group that was founded again or restored may have lost the record of an attempt.
+            return token < table.tokenBase()
+                    && known.filter(later -> later.index() < token && JobLifecycle.usedAttempts(later) > 0)
+                            .isEmpty()
+                    && !new JobDirectory(root.resolve(id + "." + token).resolve("job")).isEmpty();
+        }
+        return job.state() == Job.State.RUNNING
+                || job.state().isFinal()
+                        && job.state() != Job.State.CANCELLED
+                        && !JobLifecycle.isCancelled(job)
+                        && job.attempt().orElseThrow().member().name().equals(self)
+                        && table.checkpoints()
+                                .known(id)
+                                .onlyResult()
+                                .committed()
+                                .isEmpty()
+                        && !directory(job).isEmpty();
+    }
+}

@@ -1,0 +1,93 @@
+package org.consort.scheduler.node;
+
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.List;
+import java.util.OptionalInt;
+import org.consort.scheduler.Job;
+import org.consort.scheduler.JobLimits;
+import org.consort.scheduler.JobOutput;
+import org.consort.scheduler.node.CheckpointRow.Manifest;
+import org.consort.scheduler.process.ExitStatus;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
+
+/**
+ * How an attempt has ended, with everything that its last transition records. It is also kept on the member's disk until then, so a node that stops
+ * while its group is blocked records it after its restart.
+ *
+ * @param archives its last checkpoint and its result, as far as they are new, in that order
+ * @param note what is wrong with these
+ * @param isSaved false if the job's result is only in its directory
+ */
+record AttemptResult(Cause cause, ExitStatus status, List<Manifest> archives, String note, boolean isSaved) {
+
+    private static final int FORMAT = 1;
+
+    /** Why an attempt has ended. */
+    enum Cause {
+        /** The command has exited, or was ended because of a limit or a cancellation. */
+        COMMAND,
+        /** The command has not run. */
+        DECLINED,
+        /** A member is stopping. */
+        HAND_OVER,
+        /** A member was lost. */
+        FAULT
+    }
+
+    static AttemptResult of(Cause cause, ExitStatus status) {
+        return new AttemptResult(cause, status, List.of(), "", true);
+    }
+
+    static AttemptResult of(Cause cause, String why) {
+        return of(cause, ExitStatus.because(why));
+    }
+
+    AttemptResult with(List<Manifest> newArchives, String more) {
+        return new AttemptResult(cause, status, newArchives, JobLifecycle.join(note, more), isSaved);
+    }
+
+    AttemptResult unsaved(String why) {
+        return new AttemptResult(cause, status, archives, JobLifecycle.join(note, why), false);
+    }
+
+    /** The job's next state. */
+    Job next(Job running, Instant now) {
+        Job next = switch (cause) {
+            case COMMAND -> JobLifecycle.ended(running, status, now);
+            case DECLINED -> JobLifecycle.returned(running, status.why(), now);
+            case HAND_OVER -> JobLifecycle.handedOver(running, status.why(), now);
+            case FAULT -> JobLifecycle.interrupted(running, status.why(), now);
+        };
+        return next.state() == Job.State.CANCELLED ? next : JobLifecycle.noted(next, note);
+    }
+
+    byte[] write() {
+        return new ByteWriter()
+                .putByte(FORMAT)
+                .putByte(cause.ordinal())
+                .putInt(status.exitCode().orElse(-1))
+                .putText(status.why())
+                .putBytes(status.output().tail())
+                .putLong(status.output().total())
+                .putList(archives, (out, each) -> each.write(out))
+                .putText(note)
+                .putFlag(isSaved)
+                .toBytes();
+    }
+
+    /** Throws {@link MalformedException} if the bytes are incomplete. */
+    static AttemptResult read(byte[] bytes) {
+        ByteReader in = ByteReader.of(ByteBuffer.wrap(bytes));
+        in.check(in.getByte() == FORMAT, "an unknown format");
+        Cause cause = in.getEnum(Cause.values());
+        int code = in.getInt();
+        ExitStatus status = new ExitStatus(
+                code < 0 ? OptionalInt.empty() : OptionalInt.of(code),
+                in.getText(),
+                new JobOutput(in.getBytesView(JobLimits.MAX_OUTPUT_BYTES), in.getCounter()));
+        return new AttemptResult(cause, status, in.getList(2, Manifest::read), in.getText(), in.getFlag());
+    }
+}

@@ -1,0 +1,188 @@
+package org.consort.scheduler.process;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.consort.internal.FileTrees;
+import org.consort.internal.Tar;
+import org.consort.scheduler.JobSpec;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * How commands are kept apart from the node and from each other. Each runs under {@code guard.sh}, in namespaces for processes, mounts and IPC of
+ * its own. Thread-safe.
+ */
+public final class Containment {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Containment.class);
+    private static final List<String> NAMESPACES =
+            List.of("unshare", "--pid", "--ipc", "--kill-child", "--mount-proc", "--propagation=slave");
+    private static final List<String> USER_NAMESPACE = List.of("--map-current-user", "--keep-caps");
+    private static final Path SCRATCH = Path.of("/.consort");
+    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+
+    private final Path folder;
+    private final Supplier<Set<Path>> secrets;
+    private final ReentrantLock lock = new ReentrantLock();
+    private volatile @Nullable Launcher launcher;
+
+    /**
+     * A way to start guards.
+     *
+     * @param unshare the words before the guard; none if there are no namespaces
+     * @param failure why there are none
+     */
+    public record Launcher(List<String> unshare, String failure, List<Path> hidden) {
+
+        /** Whether the guard is process 1 of a PID namespace. */
+        boolean hasNamespaces() {
+            return !unshare.isEmpty();
+        }
+
+        /** Where the command sees its own directory. */
+        Path directory(Path real) {
+            return hasNamespaces() ? Tar.JOB_DIRECTORY : real;
+        }
+
+        /** Where the command sees its scratch directory. */
+        public Path scratch(Path real) {
+            return hasNamespaces() ? SCRATCH : real;
+        }
+
+        /** The variables of the node are inherited, except Consort's own, which may contain secrets. */
+        ProcessBuilder guard(Path directory, Path scratch, String startScript, List<String> command)
+                throws IOException {
+            // In a session of its own, Ctrl-C in the container's terminal does not interrupt it.
+            List<String> words = new ArrayList<>(List.of("setsid"));
+            words.addAll(unshare);
+            // With -p, bash takes no options and functions from the environment.
+            words.addAll(List.of(
+                    "bash", "-pc", "eval \"$CONSORT_GUARD\"", "job-guard", directory.toString(), scratch.toString()));
+            hidden.forEach(path -> words.add(path.toString()));
+            words.add("--");
+            words.addAll(command);
+            ProcessBuilder builder = new ProcessBuilder(words).directory(scratch.toFile());
+            builder.environment().keySet().removeIf(name -> name.startsWith("CONSORT_"));
+            builder.environment()
+                    .put("CONSORT_START", "unset CONSORT_START\n" + startScript + "echo started\nexec \"$@\" >&2");
+            try (InputStream script = Objects.requireNonNull(Containment.class.getResourceAsStream("guard.sh"))) {
+                builder.environment().put("CONSORT_GUARD", new String(script.readAllBytes(), StandardCharsets.UTF_8));
+            }
+            return builder;
+        }
+    }
+
+    /**
+     * Starts nothing yet.
+     *
+     * @param folder for temporary files
+     * @param secrets returns the files and directories that commands must not see. They need not exist
+     */
+    public Containment(Path folder, Supplier<Set<Path>> secrets) {
+        this.folder = folder;
+        this.secrets = secrets;
+    }
+
+    /** Returns the best way that works on this machine. The first call blocks while it finds that out. */
+    public Launcher launcher() throws IOException, InterruptedException {
+        lock.lockInterruptibly();
+        try {
+            Launcher known = launcher;
+            if (known == null) {
+                known = probe();
+                launcher = known;
+                limitation().ifPresent(text -> LOG.warn("{}", text));
+            }
+            return new Launcher(known.unshare(), known.failure(), known.hasNamespaces() ? hidden() : List.of());
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** What this node can't guarantee, if it has found that out. Does not block. */
+    public Optional<String> limitation() {
+        return Optional.ofNullable(launcher)
+                .filter(known -> !known.hasNamespaces())
+                .map(known -> "jobs are not contained, because they can't get namespaces (" + known.failure()
+                        + "). They can read this node's secrets and other jobs' files, and a process that starts a session can outlive its job."
+                        + " See 'Containment' in docs/guide/scheduler.md");
+    }
+
+    private Launcher probe() throws IOException, InterruptedException {
+        String failure = "";
+        // Without privileges, the other namespaces need a user namespace.
+        for (List<String> more : List.of(List.<String>of(), USER_NAMESPACE)) {
+            Launcher tried = new Launcher(
+                    Stream.concat(NAMESPACES.stream(), more.stream()).toList(), "", List.of());
+            Path scratch = Files.createTempDirectory(Files.createDirectories(folder), "probe-");
+            try {
+                Process guard = tried.guard(scratch, scratch, "", List.of("true"))
+                        .redirectErrorStream(true)
+                        .start();
+                failure = Objects.requireNonNullElse(guard.inputReader().readLine(), "the guard has ended");
+                guard.getOutputStream().close();
+                guard.waitFor();
+                if (failure.equals("started")) {
+                    return tried;
+                }
+            } finally {
+                FileTrees.delete(scratch);
+            }
+        }
+        return new Launcher(List.of(), failure, List.of());
+    }
+
+    /** Real paths, none of which is within another. Each command has its own shared memory anyway. */
+    private List<Path> hidden() throws IOException {
+        Set<Path> real = new TreeSet<>();
+        for (Path path : secrets.get()) {
+            if (Files.exists(path)) {
+                real.add(path.toRealPath());
+            }
+        }
+        return real.stream()
+                .filter(path -> !path.startsWith(SHARED_MEMORY)
+                        && real.stream().noneMatch(other -> !other.equals(path) && path.startsWith(other)))
+                .toList();
+    }
+
+    /** Why a job would not find its directory or its program here. Blocks for as long as their file systems do. */
+    public Optional<String> obstacle(JobSpec spec) throws IOException, InterruptedException {
+        List<Path> hidden = launcher().hidden();
+        Optional<Path> directory = spec.directory().map(Path::of);
+        if (directory.isPresent() && !(Files.isDirectory(directory.get()) && Files.isExecutable(directory.get()))) {
+            return Optional.of("it has no directory " + directory.get() + ", or may not enter it");
+        } else if (directory.isPresent() && isHidden(directory.get(), hidden)) {
+            return Optional.of(directory.get() + " is in the node's home, which jobs can't see");
+        }
+        String program = spec.command().get(0);
+        String search = spec.environment().getOrDefault("PATH", System.getenv().getOrDefault("PATH", "/usr/bin:/bin"));
+        for (String place : program.contains("/") ? new String[] {""} : search.split(":", -1)) {
+            Path file = directory.orElse(Path.of("")).resolve(place).resolve(program);
+            // The job's own directory does not exist yet.
+            if (!file.isAbsolute()
+                    || file.startsWith(Tar.JOB_DIRECTORY)
+                    || Files.isRegularFile(file) && Files.isExecutable(file) && !isHidden(file, hidden)) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of("it has no program '" + program + "' that jobs may execute");
+    }
+
+    private static boolean isHidden(Path path, List<Path> hidden) throws IOException {
+        return hidden.stream().anyMatch(path.toRealPath()::startsWith);
+    }
+}

@@ -1,0 +1,193 @@
+package org.consort.scheduler.node;
+
+import static org.consort.scheduler.Job.State.LOST;
+import static org.consort.scheduler.Job.State.SUCCEEDED;
+import static org.consort.scheduler.node.TestMembers.AWAIT;
+import static org.consort.scheduler.node.TestMembers.get;
+import static org.consort.scheduler.node.TestMembers.slots;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import org.consort.RejectedException;
+import org.consort.scheduler.Job;
+import org.consort.scheduler.JobSpec;
+import org.consort.scheduler.SchedulerError;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The input and the result of jobs, and members that can't run them. Only member a has a slot. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "jobs run only on Linux")
+class JobFilesTest {
+
+    private static final Capacity FULL_DISK = new Capacity(1, true, 50, Long.MAX_VALUE);
+
+    @TempDir
+    private Path folder;
+
+    private TestMembers members;
+    private Path input;
+
+    @BeforeEach
+    void open() throws Exception {
+        members = new TestMembers(folder, slots(1), slots(0), slots(0));
+        input = Files.createDirectory(folder.resolve("input"));
+        Files.setPosixFilePermissions(
+                Files.writeString(input.resolve("run"), "#!/bin/sh\nsort names >sorted"),
+                PosixFilePermissions.fromString("rwx------"));
+        Files.writeString(input.resolve("names"), "b\na\n");
+    }
+
+    @AfterEach
+    void close() {
+        members.close();
+    }
+
+    @Test
+    void the_input_outlives_its_submitter_and_the_result_its_member_and_the_history() throws Exception {
+        members.scheduler(0).resize(slots(0));
+        JobSpec spec = JobSpec.of("./run").id("sort");
+        Job queued = members.submit(1, spec, input);
+        assertEquals(queued.index(), members.submit(2, spec, input).index(), "the same again is the same job");
+        Files.writeString(input.resolve("names"), "others");
+        assertEquals(
+                SchedulerError.ID_TAKEN,
+                refusal(() -> members.submit(2, spec, input)).errorCode());
+        members.leave(1);
+
+        members.scheduler(0).resize(new Capacity(1, true, 1, 0));
+        assertEquals(SUCCEEDED, get(members.at(2).finished("sort")).state());
+        for (String id : List.of("later", "last")) {
+            get(members.at(2).submit(JobSpec.of("true").id(id)));
+            get(members.at(2).finished(id));
+        }
+        AWAIT.until("one is forgotten", () -> get(members.at(2).job("later")).isEmpty());
+        members.leave(0);
+
+        assertEquals(
+                "a\nb\n",
+                Files.readString(members.fetch("sort", folder.resolve("result")).resolve("sorted")));
+    }
+
+    @Test
+    void an_input_is_refused_if_it_is_too_large_has_a_link_to_outside_or_gets_no_second_copy() throws Exception {
+        JobSpec spec = JobSpec.of("true");
+        members.scheduler(2).resize(new Capacity(0, true, 50, 0, 1000, Duration.ZERO));
+        assertTrue(refusal(() -> members.submit(2, spec, input)).detail().contains("larger than the 1000 bytes"));
+
+        members.scheduler(1).resize(FULL_DISK);
+        members.scheduler(2).resize(FULL_DISK);
+        assertTrue(refusal(() -> members.submit(0, spec, input)).detail().contains("1 of 2 copies"));
+
+        Files.createSymbolicLink(input.resolve("secret"), Path.of("../secret"));
+        assertTrue(refusal(() -> members.submit(0, spec, input)).detail().contains("'secret' is a link"));
+        assertEquals(List.of(), get(members.at(0).jobs()));
+        AWAIT.until(
+                "nothing is left",
+                () -> folder.resolve("a/checkpoints-work").toFile().list().length == 0);
+    }
+
+    private static RejectedException refusal(Executable submission) {
+        return (RejectedException)
+                assertThrows(CompletionException.class, submission).getCause();
+    }
+
+    @Test
+    void neither_a_full_disk_nor_an_odd_file_costs_the_result() throws Exception {
+        String line = "echo 42 >answer; chmod 0 answer; ln -s /etc/hosts hosts; until [ -e " + folder
+                + "/go ]; do sleep 0.05; done";
+        get(members.at(2).submit(JobSpec.shell("echo up; " + line).id("odd")));
+        AWAIT.until(
+                "it runs",
+                () -> get(members.at(0).output("odd"))
+                        .filter(output -> output.total() > 0)
+                        .isPresent());
+        members.scheduler(0).resize(FULL_DISK);
+        Files.createFile(folder.resolve("go"));
+        members.await(
+                "odd",
+                "says why it waits",
+                job -> job.detail().contains("the result is not saved yet: the disk is full"));
+
+        members.scheduler(0).resize(slots(1));
+
+        Job job = get(members.at(2).finished("odd"));
+        assertEquals(SUCCEEDED, job.state());
+        assertTrue(job.detail().contains("its result lacks 'hosts'"), job.detail());
+        assertEquals(
+                3, Files.size(members.fetch("odd", folder.resolve("result")).resolve("answer")));
+    }
+
+    @Test
+    void a_job_that_must_run_at_most_once_is_lost_at_a_planned_stop_and_keeps_its_files() throws Exception {
+        get(members.at(2)
+                .submit(JobSpec.shell("trap 'echo 1 >partial; exit 0' TERM; echo up; sleep 1000 & wait")
+                        .id("once")));
+        AWAIT.until(
+                "it runs",
+                () -> get(members.at(0).output("once"))
+                        .filter(output -> output.total() > 0)
+                        .isPresent());
+
+        members.handOver(0, Duration.ofMinutes(1));
+
+        assertEquals(LOST, get(members.at(2).finished("once")).state());
+        assertTrue(Files.exists(members.fetch("once", folder.resolve("result")).resolve("partial")));
+    }
+
+    @Test
+    void a_member_declines_a_job_that_it_cannot_run_and_says_why() throws Exception {
+        Path project = folder.resolve("project");
+        Map<String, JobSpec> jobs = Map.of(
+                "it has no directory",
+                        JobSpec.of("true").directory(project.toString()).id("directory"),
+                "it has no program", JobSpec.of(project + "/run").id("program"));
+        jobs.values().forEach(spec -> get(members.at(2).submit(spec)));
+        get(members.at(2).submit(JobSpec.of("true").id("later")));
+        get(members.at(2).finished("later"));
+        jobs.forEach((why, spec) ->
+                members.await(spec.id(), "is declined", job -> job.detail().contains("declined by a: " + why)));
+
+        Files.writeString(input.resolve("run"), "#!/bin/sh");
+        Files.move(input, project);
+
+        jobs.values()
+                .forEach(spec -> assertEquals(
+                        SUCCEEDED, get(members.at(2).finished(spec.id())).state()));
+    }
+
+    @Test
+    void a_start_that_fails_uses_no_attempt() throws Exception {
+        Path attempts = folder.resolve("a/attempts-work");
+        members.scheduler(0).resize(slots(0));
+        Job queued = get(members.at(2).submit(JobSpec.of("true").id("once")));
+        // The folders of the next starts are taken.
+        for (int later = 1; later < 20; later++) {
+            Files.createFile(attempts.resolve("once." + (queued.index() + later)));
+        }
+
+        members.scheduler(0).resize(slots(1));
+        members.await(
+                "once",
+                "is given back",
+                job -> job.attempt().filter(Job.Attempt::returned).isPresent());
+        members.scheduler(1).resize(slots(1));
+
+        Job job = get(members.at(2).finished("once"));
+        assertEquals(
+                List.of(SUCCEEDED, 1),
+                List.of(job.state(), job.attempt().orElseThrow().number()));
+    }
+}

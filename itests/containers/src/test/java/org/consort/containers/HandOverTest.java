@@ -1,0 +1,52 @@
+package org.consort.containers;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import org.consort.processes.Await;
+import org.consort.processes.Program;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The planned stop of a real container with a job. */
+@Tag("full")
+class HandOverTest {
+
+    private static Program.Result job(TestHome home, String subcommand, String... words) throws Exception {
+        return ConsortScript.program("job", subcommand, "--home", home.folder(), words)
+                .run();
+    }
+
+    @Test
+    void a_stop_shows_its_progress_and_ends_although_the_job_ignores_sigterm(@TempDir Path folder) throws Exception {
+        TestHome home = TestHome.make(folder, "a").get(0);
+        home.configure("org.consort.scheduler-test", "group = test", "slots = 1", "unprotected = true");
+        home.addToGroup("protocol = quorum", "quorum.storage = durable");
+        Files.writeString(
+                home.folder().resolve("etc/container.properties"),
+                "\nconsort.handover.timeout.ms=10000\n",
+                StandardOpenOption.APPEND);
+        Path up = folder.resolve("up");
+        String line = "[ -e restart ] && exec cat restart; trap 'echo saved >restart' TERM; ls " + home.folder()
+                + " >seen; mv seen " + up + "; while :; do sleep 1; done";
+        try {
+            home.run("start", "--wait", "90s").expect(0);
+            job(home, "submit", "--id", "j", "--checkpoint", "restart", "--copies", "1", line)
+                    .expect(0);
+            Await.until("it runs", () -> Files.exists(up));
+            assertFalse(Files.readString(up).contains("etc"), "the job sees the node's home");
+
+            home.run("stop").expect(0).prints("handing over jobs: j (exiting)");
+
+            home.run("start", "--wait", "90s").expect(0);
+            job(home, "wait", "j").expect(0).prints("resumed from restart");
+            job(home, "output", "j").expect(0).prints("saved");
+        } finally {
+            TestHome.destroy(List.of(home));
+        }
+    }
+}
