@@ -34,6 +34,23 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Forged or altered frames were received by {{ $labels.instance }}"
+      - alert: ConsortServiceDown
+        expr: max by (group, service) (consort_standby_active) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "No candidate runs the standby service {{ $labels.service }}"
+      - alert: ConsortServiceWithoutStandby
+        expr: max by (group, service) (consort_standby_ready_candidates) == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "No candidate is ready to take over the standby service {{ $labels.service }}"
+      - alert: ConsortCheckpointOld
+        expr: consort_job_checkpoint_age_seconds > 6 * 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "Job {{ $labels.id }} has had no checkpoint for {{ $value | humanizeDuration }}"
       - alert: ConsortVoterMissing
         expr: consort_group_condition{condition="voter_missing"} == 1
         for: 5m

@@ -18,6 +18,7 @@ import org.consort.spi.transport.Transport;
  * @param transports with their names
  * @param denials how many HTTP requests were denied access
  * @param featureReaders not empty if this node deploys features
+ * @param checkpointAges for each scheduler, the seconds by job, with the name of its group
  * @param configured names of the groups that should be open
  * @param timeoutMillis how long a group's thread may be inactive before it counts as stuck
  */
@@ -26,6 +27,7 @@ record MonitoredNode(
         Map<Transport, String> transports,
         List<LongSupplier> denials,
         List<FeatureReader> featureReaders,
+        Map<Supplier<Map<String, Double>>, String> checkpointAges,
         Supplier<Set<String>> configured,
         long timeoutMillis) {
 
@@ -38,6 +40,7 @@ record MonitoredNode(
                 new ConcurrentHashMap<>(),
                 new CopyOnWriteArrayList<>(),
                 new CopyOnWriteArrayList<>(),
+                new ConcurrentHashMap<>(),
                 configured,
                 TIMEOUT_MILLIS);
     }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.felix.hc.api.HealthCheck;
 import org.consort.Group;
 import org.consort.feature.FeatureReader;
@@ -90,6 +91,20 @@ public final class Monitoring {
     /** Removes it. */
     public void removeFeatureReader(FeatureReader reader) {
         node.featureReaders().remove(reader);
+    }
+
+    /** Adds a job scheduler's ages of checkpoints. */
+    @Reference(
+            cardinality = ReferenceCardinality.MULTIPLE,
+            policy = ReferencePolicy.DYNAMIC,
+            target = "(consort.gauge=job.checkpoint.age)")
+    public void addCheckpointAges(Supplier<Map<String, Double>> ages, Map<String, Object> properties) {
+        node.checkpointAges().put(ages, String.valueOf(properties.get("consort.group")));
+    }
+
+    /** Removes them. */
+    public void removeCheckpointAges(Supplier<Map<String, Double>> ages) {
+        node.checkpointAges().remove(ages);
     }
 
     /** Registers the pages and the checks. */

@@ -39,6 +39,7 @@ final class PrometheusMetrics {
                 "consort_http_denied_requests_total"));
         Stream.concat(MetricCatalogue.OF_GROUPS.stream(), MetricCatalogue.OF_TRANSPORTS.stream())
                 .forEach(metric -> names.add(metric.name() + (metric.kind() == Metric.Kind.COUNTER ? "_total" : "")));
+        names.addAll(WorkloadMetrics.NAMES);
         return names;
     }
 
@@ -51,6 +52,7 @@ final class PrometheusMetrics {
         List<MetricSnapshot> all = new ArrayList<>(JvmMetrics.read());
         MetricCatalogue.OF_GROUPS.forEach(metric -> all.add(snapshot(metric, groups, "group")));
         MetricCatalogue.OF_TRANSPORTS.forEach(metric -> all.add(snapshot(metric, transports, "transport")));
+        all.addAll(WorkloadMetrics.read(node));
         all.add(stacks(groups));
         all.add(states(groups));
         all.add(conditions(groups));

@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.Receipt;
 import org.consort.StackChangeResult;
+import org.consort.database.Database;
+import org.consort.database.Key;
 import org.consort.testkit.transport.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,6 +46,7 @@ class MetricCatalogueTest {
         PrometheusText read = single.scrape();
         Set<String> silent = PrometheusMetrics.names();
         silent.removeAll(read.types().keySet());
+        silent.removeAll(WorkloadMetrics.NAMES);
         assertEquals(ELSEWHERE, silent);
         assertEquals(1, read.value("consort_group_primary", GROUP));
         assertEquals(1, read.value("consort_group_members", GROUP));
@@ -60,6 +64,27 @@ class MetricCatalogueTest {
 
         AWAIT.until("it has left", () -> 1 == value("consort_group_condition", "condition=\"unavailable\""));
         assertEquals(0, value("consort_group_condition", "condition=\"voter_missing\""));
+    }
+
+    @Test
+    void standby_services_and_jobs_have_gauges() {
+        Database database = single.group.get(Database.class);
+        database.create("objects.standby").join();
+        Map.of(
+                        "holder/web", "{\"holder\":\"a\"}",
+                        "candidate/web/a", "{\"state\":\"active\"}",
+                        "holder/db", "{\"holder\":\"gone\"}",
+                        "candidate/db/b", "{\"state\":\"ready\"}")
+                .forEach((key, value) -> database.put(
+                                "objects.standby", Key.of(key), value.getBytes(StandardCharsets.UTF_8))
+                        .join());
+        single.watched.checkpointAges().put(() -> Map.of("melt", 42.0), "orders");
+
+        assertEquals(1, value("consort_standby_active", "service=\"web\""));
+        assertEquals(0, value("consort_standby_ready_candidates", "service=\"web\""));
+        assertEquals(0, value("consort_standby_active", "service=\"db\""));
+        assertEquals(1, value("consort_standby_ready_candidates", "service=\"db\""));
+        assertEquals(42, value("consort_job_checkpoint_age_seconds", "id=\"melt\""));
     }
 
     @Test

@@ -28,6 +28,7 @@ final class SingleMemberGroup implements AutoCloseable {
             new ConcurrentHashMap<>(),
             List.of(() -> 7),
             new CopyOnWriteArrayList<>(),
+            new ConcurrentHashMap<>(),
             () -> Set.of("orders"),
             TIMEOUT_MILLIS);
     final Watchdog watchdog = new Watchdog();

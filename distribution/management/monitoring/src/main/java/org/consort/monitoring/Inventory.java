@@ -18,6 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consort.ConsortException;
 import org.consort.Group;
 import org.consort.Member;
 import org.consort.NotExecutedException;
@@ -310,15 +311,28 @@ public final class Inventory {
 
     private Stream<Item> standbyServices() {
         try (DatabaseSnapshot snapshot = linearizable(Database::linearizableSnapshot)) {
-            List<Item> services = new ArrayList<>();
-            if (hasTable(snapshot, STANDBY)) {
-                standbyRows(snapshot, "holder/").forEach((name, row) -> {
-                    Map<String, String> candidates = standbyRows(snapshot, "candidate/" + name + "/");
-                    services.add(new Item(name, () -> standbyService(field(row, "holder"), candidates)));
-                });
-            }
-            return services.stream();
+            return standbyServices(snapshot).entrySet().stream().map(each -> new Item(each.getKey(), each::getValue));
         }
+    }
+
+    /** The items of the list {@code standby} by name, as this node last knew them. None if it has no database now. Does not block. */
+    public Map<String, Map<String, Object>> localStandbyServices() {
+        try (DatabaseSnapshot snapshot = database().snapshot()) {
+            return standbyServices(snapshot);
+        } catch (ConsortException | IllegalArgumentException e) {
+            return Map.of();
+        }
+    }
+
+    private Map<String, Map<String, Object>> standbyServices(DatabaseSnapshot snapshot) {
+        Map<String, Map<String, Object>> services = new TreeMap<>();
+        if (hasTable(snapshot, STANDBY)) {
+            standbyRows(snapshot, "holder/")
+                    .forEach((name, row) -> services.put(
+                            name,
+                            standbyService(field(row, "holder"), standbyRows(snapshot, "candidate/" + name + "/"))));
+        }
+        return services;
     }
 
     private static Map<String, String> standbyRows(DatabaseSnapshot snapshot, String prefix) {
