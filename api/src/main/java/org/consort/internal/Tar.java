@@ -104,9 +104,18 @@ public final class Tar {
 
     /** Returns an archive with a file, or with the contents of a directory. The stream ends only if the archive is complete; otherwise it throws. */
     public static InputStream pack(Path source) throws IOException {
-        Run tar = Files.isDirectory(source)
-                ? Run.start(source, "-cf", "-", ".")
-                : Run.start(source.resolveSibling("."), "-cf", "-", "./" + source.getFileName());
+        return output(
+                Files.isDirectory(source)
+                        ? Run.start(source, "-cf", "-", ".")
+                        : Run.start(source.resolveSibling("."), "-cf", "-", "./" + source.getFileName()));
+    }
+
+    /** Like {@link #pack}, with the same bytes for as long as the directory does not change. This needs GNU tar. */
+    public static InputStream packReproducibly(Path directory) throws IOException {
+        return output(Run.start(directory, "--format=gnu", "--sort=name", "--numeric-owner", "-cf", "-", "."));
+    }
+
+    private static InputStream output(Run tar) {
         return new FilterInputStream(tar.process().getInputStream()) {
             @Override
             public int read() throws IOException {
@@ -159,11 +168,14 @@ public final class Tar {
     }
 
     /** Like {@link InputStream#transferTo}, with a buffer that is as large as a pipe. */
-    public static void copy(InputStream in, OutputStream out) throws IOException {
+    public static long copy(InputStream in, OutputStream out) throws IOException {
         byte[] buffer = new byte[BUFFER_BYTES];
+        long total = 0;
         for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
             out.write(buffer, 0, length);
+            total += length;
         }
+        return total;
     }
 
     private record Run(Process process, Thread errorReader, StringBuilder errors) {

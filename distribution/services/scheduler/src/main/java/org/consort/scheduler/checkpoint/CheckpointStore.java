@@ -16,9 +16,11 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.consort.internal.Digests;
 import org.consort.internal.FileTrees;
 import org.consort.internal.Tar;
@@ -26,17 +28,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The archives on this member's disk. An archive gets its name only when it is complete and synced. Thread-safe. */
+/**
+ * The archives on this member's disk. An archive gets its name only when it is complete and synced. If there is no space for the last one of an
+ * attempt, it is a link to the job's directory, which is packed whenever it is read. Thread-safe.
+ */
 public final class CheckpointStore {
-
-    /** The message if there is no space. */
-    public static final String FULL = "the disk is full: free some space, or lower disk.reserve.bytes";
 
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointStore.class);
     private static final String PARTIAL = ".partial";
+    private static final String ORPHANED = "orphaned";
     private static final int END_BYTES = 1024;
 
     private final Path directory;
+    private final DirectoryReader links = new DirectoryReader();
     private volatile long reserveBytes;
 
     /** Writes the bytes of an archive. */
@@ -44,25 +48,31 @@ public final class CheckpointStore {
         void writeTo(OutputStream out) throws IOException, InterruptedException;
     }
 
+    private record Measure(long bytes, String sha256) {}
+
     /** An archive without a name. Closing deletes it, unless it has got one. Not thread-safe. */
     public final class Draft implements AutoCloseable {
 
         private final Path file;
-        private @Nullable String sha256;
+        private @Nullable Measure measure;
 
         private Draft(Path file) {
             this.file = file;
         }
 
         public long bytes() throws IOException {
-            return Files.size(file);
+            return Files.isSymbolicLink(file) ? measured().bytes() : Files.size(file);
         }
 
         public String sha256() throws IOException {
-            if (sha256 == null) {
-                sha256 = digest(file);
+            return measured().sha256();
+        }
+
+        private Measure measured() throws IOException {
+            if (measure == null) {
+                measure = measure(file);
             }
-            return sha256;
+            return measure;
         }
 
         /** Throws unless the archive can be unpacked, has no foreign files, and is still within the limit then. */
@@ -87,7 +97,11 @@ public final class CheckpointStore {
 
         /** Syncs it, and adds it to the store. */
         public void save(ArchiveId id) throws IOException {
-            sync(file);
+            if (Files.isSymbolicLink(file)) {
+                new JobDirectory(Files.readSymbolicLink(file)).sync();
+            } else {
+                sync(file);
+            }
             Files.move(file, path(id), StandardCopyOption.ATOMIC_MOVE);
             sync(directory);
             sync(directory.resolve(".."));
@@ -119,18 +133,45 @@ public final class CheckpointStore {
         return where.toFile().getUsableSpace() - reserveBytes;
     }
 
+    /** How much of the disk stays free. */
+    public long reserveBytes() {
+        return reserveBytes;
+    }
+
     /** How much may still be stored. */
     public long freeBytes() {
         return freeBytes(directory);
     }
 
-    /** Packs a directory, and gives up as soon as the condition no longer holds. The copy is neither digested nor synced yet, so this is fast. */
+    /**
+     * Packs a directory, and gives up as soon as the condition no longer holds. The copy is neither digested nor synced yet, so this is fast.
+     *
+     * @throws IOException also if it has foreign files
+     */
     public Draft pack(JobDirectory source, BooleanSupplier isWanted) throws IOException, InterruptedException {
         return draft(Tar.inspect(source.path()).checkedBytes(), bytes -> isWanted.getAsBoolean(), out -> {
             try (InputStream in = Tar.pack(source.path())) {
                 Tar.copy(in, out);
             }
         });
+    }
+
+    /** Like {@link #pack}, but needs no space. The directory must stay as it is while this store {@linkplain #linked links} to it. */
+    public Draft link(JobDirectory source) throws IOException {
+        Tar.inspect(source.path()).checkedBytes();
+        return new Draft(Files.createSymbolicLink(directory.resolve(UUID.randomUUID() + PARTIAL), source.path()));
+    }
+
+    /** The archives that are links, including those that were set aside. */
+    public List<ArchiveId> linked() throws IOException {
+        return Stream.concat(FileTrees.list(directory).stream(), FileTrees.list(directory.resolve(ORPHANED)).stream())
+                .filter(Files::isSymbolicLink)
+                .flatMap(file -> ArchiveId.parse(file.getFileName().toString()).stream())
+                .toList();
+    }
+
+    public boolean isLink(ArchiveId id) {
+        return Files.isSymbolicLink(path(id));
     }
 
     /** Stores a copy. Keeps nothing if the content throws. */
@@ -171,9 +212,10 @@ public final class CheckpointStore {
         return draft;
     }
 
-    private void requireSpace(long bytes) throws IOException {
+    /** Throws unless so much may still be stored. */
+    public void requireSpace(long bytes) throws DiskFullException {
         if (freeBytes() < bytes) {
-            throw new IOException(FULL);
+            throw new DiskFullException();
         }
     }
 
@@ -183,21 +225,26 @@ public final class CheckpointStore {
         }
     }
 
-    private static String digest(Path file) throws IOException {
+    private static Measure measure(Path file) throws IOException {
         MessageDigest digest = Digests.sha256();
-        try (InputStream in = Files.newInputStream(file)) {
-            Tar.copy(in, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+        try (InputStream in = Files.isDirectory(file) ? Tar.packReproducibly(file) : Files.newInputStream(file)) {
+            long bytes = Tar.copy(in, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+            return new Measure(bytes, HexFormat.of().formatHex(digest.digest()));
         }
-        return HexFormat.of().formatHex(digest.digest());
     }
 
     /** Whether this member has an intact copy. Deletes a damaged one. */
     boolean verify(ArchiveId id) throws IOException {
         try {
-            if (digest(path(id)).equals(id.sha256())) {
+            if (measure(path(id)).sha256().equals(id.sha256())) {
                 return true;
             }
         } catch (NoSuchFileException e) {
+            return false;
+        }
+        if (isLink(id)) {
+            LOG.warn(
+                    "job={} somebody has changed its directory, which is left to you: see {}", id.job(), moveAside(id));
             return false;
         }
         LOG.warn("job={} the archive {} is damaged, and is deleted: check this disk", id.job(), path(id));
@@ -207,7 +254,12 @@ public final class CheckpointStore {
 
     /** Returns fewer bytes only at the end of the file. */
     byte[] read(ArchiveId id, long offset, int length) throws IOException {
-        return read(path(id), offset, length);
+        return isLink(id) ? links.read(path(id), offset, length) : read(path(id), offset, length);
+    }
+
+    /** Ends the reads that have not finished. */
+    void endReads() throws IOException {
+        links.trim(0);
     }
 
     private static byte[] read(Path archive, long offset, int length) throws IOException {
@@ -234,10 +286,15 @@ public final class CheckpointStore {
 
     /** Moves an archive out of this store, and leaves it to the operator. */
     public void setAside(ArchiveId id) throws IOException {
-        Path target = Files.createDirectories(directory.resolve("orphaned")).resolve(id.fileName());
-        Files.move(path(id), target, StandardCopyOption.ATOMIC_MOVE);
         LOG.warn(
-                "job={} the group has no record of the archive {}: unpack it with tar, or delete it", id.job(), target);
+                "job={} the group has no record of the archive {}: unpack it with tar, or delete it",
+                id.job(),
+                moveAside(id));
+    }
+
+    private Path moveAside(ArchiveId id) throws IOException {
+        Path target = Files.createDirectories(directory.resolve(ORPHANED)).resolve(id.fileName());
+        return Files.move(path(id), target, StandardCopyOption.ATOMIC_MOVE);
     }
 
     private Path path(ArchiveId id) {

@@ -2,6 +2,7 @@ package org.consort.scheduler.checkpoint;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -201,5 +202,10 @@ public final class CheckpointTransfer implements AutoCloseable {
         receiver.close();
         reads.shutdown();
         copies.shutdownNow();
+        try {
+            store.endReads();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

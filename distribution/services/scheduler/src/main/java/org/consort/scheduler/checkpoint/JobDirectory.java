@@ -103,6 +103,13 @@ public record JobDirectory(Path path) {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
     }
 
+    /** Forces its files to the disk. */
+    void sync() throws IOException {
+        if (!run(path, "sync", "-f")) {
+            throw new IOException(path + " can't be synced: check its disk");
+        }
+    }
+
     public boolean isEmpty() throws IOException {
         return (Files.isReadable(path) || !Files.exists(path))
                 && FileTrees.list(path).isEmpty();

@@ -23,6 +23,7 @@ import org.consort.scheduler.Job.Archive.Kind;
 import org.consort.scheduler.checkpoint.ArchiveId;
 import org.consort.scheduler.checkpoint.CheckpointStore;
 import org.consort.scheduler.checkpoint.CheckpointTransfer;
+import org.consort.scheduler.checkpoint.DiskFullException;
 import org.consort.scheduler.checkpoint.JobDirectory;
 import org.consort.scheduler.node.CheckpointRow.Manifest;
 import org.consort.scheduler.process.CommandProcess;
@@ -38,7 +39,6 @@ final class AttemptFiles {
     private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long OPEN_TOO_LONG_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private static final int TRIES = 3;
     private static final long LONG_PAUSE_MILLIS = 250;
 
     /** Watching and pausing a job take at most a tenth of its time. */
@@ -79,7 +79,7 @@ final class AttemptFiles {
         // This replica has applied the start of the attempt, so no earlier one can add a checkpoint.
         CheckpointRow row = context.table().checkpoints().known(job.id());
         sequence = Math.max(sequence, row.sequence());
-        Optional<Manifest> source = row.available(replicator.members()).stream().findFirst();
+        Optional<Manifest> source = row.source(replicator.members(), attempt.number());
         if (source.isEmpty() && !row.committed().isEmpty()) {
             throw new IOException("no running member has its files");
         }
@@ -165,9 +165,11 @@ final class AttemptFiles {
 
     private void packPaused(CommandProcess process, CheckpointPolicy policy) throws IOException, InterruptedException {
         // These fail without a pause.
-        if (Tar.inspect(directory.path()).checkedBytes() > replicator.store().freeBytes()) {
+        try {
+            replicator.store().requireSpace(Tar.inspect(directory.path()).checkedBytes());
+        } catch (DiskFullException e) {
             abandonUncommitted();
-            throw new IOException(CheckpointStore.FULL);
+            throw e;
         }
         long beganNanos = System.nanoTime();
         JobDirectory.Matches found;
@@ -228,27 +230,20 @@ final class AttemptFiles {
         return ended.with(uncommitted.stream().toList(), note);
     }
 
-    /** Adds the result. Waits for disk space until that is no longer wanted. */
-    AttemptResult packResult(AttemptResult ended, CompletableFuture<?> giveUp) throws InterruptedException {
-        String omitted = "";
-        for (int tries = 1; ; tries++) {
-            try {
-                if (directory.isEmpty()) {
-                    return ended.with(ended.archives(), omitted);
-                }
-                omitted = JobLifecycle.join(omitted, omitted(directory.tidy()));
-                Manifest result = pack(Kind.RESULT, "result");
-                return ended.with(
-                        Stream.concat(ended.archives().stream(), Stream.of(result))
-                                .toList(),
-                        omitted);
-            } catch (IOException | UncheckedIOException e) {
-                report("its command has ended, but the result is not saved yet", e);
-                if (tries >= TRIES && !CheckpointStore.FULL.equals(e.getMessage())
-                        || Blocking.await(giveUp, backoffNanos)) {
-                    return ended.unsaved(whereResultIs(" (" + JobDirectory.explain(e) + ")"));
-                }
+    /** Adds the result. */
+    AttemptResult packResult(AttemptResult ended) throws InterruptedException {
+        try {
+            if (directory.isEmpty()) {
+                return ended;
             }
+            String omitted = omitted(directory.tidy());
+            Manifest result = pack(Kind.RESULT, "result");
+            return ended.with(
+                    Stream.concat(ended.archives().stream(), Stream.of(result)).toList(), omitted);
+        } catch (IOException | UncheckedIOException e) {
+            String where = whereResultIs(" (" + JobDirectory.explain(e) + ")");
+            LOG.warn("job={} {}", job.id(), where);
+            return ended.unsaved(where);
         }
     }
 
@@ -288,15 +283,22 @@ final class AttemptFiles {
                         + ", because links must not leave the directory";
     }
 
+    /** The command has ended, so the directory itself can stand in for a copy that there is no space for. */
     private Manifest pack(Kind kind, String name) throws IOException, InterruptedException {
         try (CheckpointStore.Draft draft = replicator.store().pack(directory, () -> true)) {
             return save(draft, kind, name);
+        } catch (IOException e) {
+            LOG.debug("job={} its directory can't be copied, and is kept as it is", job.id(), e);
+            try (CheckpointStore.Draft draft = replicator.store().link(directory)) {
+                return save(draft, kind, name);
+            }
         }
     }
 
     private Manifest save(CheckpointStore.Draft draft, Kind kind, String name) throws IOException {
-        abandonUncommitted();
-        ArchiveId archive = new ArchiveId(job.id(), attempt.token(), sequence, draft.sha256());
+        // If this fails, the uncommitted archive stays.
+        long next = sequence + (uncommitted.isPresent() ? 1 : 0);
+        ArchiveId archive = new ArchiveId(job.id(), attempt.token(), next, draft.sha256());
         Manifest manifest = new Manifest(
                 archive,
                 kind,
@@ -306,6 +308,7 @@ final class AttemptFiles {
                 JobTable.now(),
                 List.of(attempt.member().name()));
         draft.save(archive);
+        abandonUncommitted();
         return manifest;
     }
 

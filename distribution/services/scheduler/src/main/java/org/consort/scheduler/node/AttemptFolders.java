@@ -4,11 +4,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consort.internal.FileTrees;
 import org.consort.scheduler.Job;
+import org.consort.scheduler.checkpoint.CheckpointStore;
 import org.consort.scheduler.checkpoint.JobDirectory;
 import org.consort.spi.MalformedException;
 import org.slf4j.Logger;
@@ -24,7 +27,11 @@ record AttemptFolders(Path root) {
     private static final Pattern NAME = Pattern.compile("([A-Za-z0-9._-]{1,64})\\.([0-9]{1,18})");
 
     Path of(Job job) {
-        return root.resolve(job.id() + "." + job.attempt().orElseThrow().token());
+        return of(job.id(), job.attempt().orElseThrow().token());
+    }
+
+    private Path of(String id, long token) {
+        return root.resolve(id + "." + token);
     }
 
     JobDirectory directory(Job job) {
@@ -53,13 +60,19 @@ record AttemptFolders(Path root) {
     }
 
     /** Deletes what is no longer needed. Blocks. A failure is repeated in the next call. */
-    void sweep(JobTable table, String self) {
+    void sweep(JobTable table, CheckpointStore store, String self) {
         try {
+            Set<Path> unneeded = new HashSet<>();
             for (Path folder : FileTrees.list(root)) {
                 Matcher name = NAME.matcher(folder.getFileName().toString());
                 if (name.matches() && !isNeeded(table, self, name.group(1), Long.parseLong(name.group(2)))) {
-                    delete(folder);
+                    unneeded.add(folder);
                 }
+            }
+            if (!unneeded.isEmpty()) {
+                // This comes last, because a link is made before the table changes.
+                store.linked().forEach(archive -> unneeded.remove(of(archive.job(), archive.token())));
+                unneeded.forEach(AttemptFolders::delete);
             }
         } catch (IOException | RuntimeException e) {
             LOG.debug("can't clean up {} now", root, e);
@@ -94,7 +107,7 @@ record AttemptFolders(Path root) {
             return token < table.tokenBase()
                     && known.filter(later -> later.index() < token && JobLifecycle.usedAttempts(later) > 0)
                             .isEmpty()
-                    && !new JobDirectory(root.resolve(id + "." + token).resolve("job")).isEmpty();
+                    && !new JobDirectory(of(id, token).resolve("job")).isEmpty();
         }
         return job.state() == Job.State.RUNNING
                 || job.state().isFinal()

@@ -219,18 +219,27 @@ final class CheckpointReplicator implements AutoCloseable {
                 ? Optional.empty()
                 : table.known(archive.archive().job()).map(VersionedJob::job);
         int copies = job.map(found -> copies(found.spec())).orElse(holders.size());
-        if (own == 0 && holders.size() < Math.min(copies, members.size())) {
+        boolean isFinal = job.filter(found -> found.state().isFinal()).isPresent();
+        // A link keeps a directory on a disk that is full.
+        boolean movesAway = isFinal && members.size() > copies && store.isLink(archive.archive());
+        int wanted = Math.min(movesAway ? copies + 1 : copies, members.size());
+        if ((own == 0 || movesAway) && holders.size() < wanted) {
             long beganNanos = System.nanoTime();
-            Copies more = replicate(archive, copies);
+            Copies more = replicate(archive, wanted);
             copyingNanos += System.nanoTime() - beganNanos;
             CheckpointTransfer.await(table.checkpoints()
                     .updateHolders(
                             archive.archive(), names -> Stream.concat(names, more.archive().holders().stream())));
-            more.allPossible();
-        } else if (own >= copies && job.orElseThrow().state().isFinal()) {
+            holders = more.allPossible().holdersAmong(members);
+        }
+        if (isFinal && holders.size() > copies && (movesAway || own >= copies)) {
             giveUpCopy(
                     archive.archive(),
-                    holders.subList(0, copies).stream().map(Member::name).toList());
+                    holders.stream()
+                            .map(Member::name)
+                            .filter(name -> !name.equals(group.self().name()))
+                            .limit(copies)
+                            .toList());
         }
     }
 

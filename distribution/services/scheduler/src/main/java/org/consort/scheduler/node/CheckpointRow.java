@@ -126,25 +126,45 @@ record CheckpointRow(List<Manifest> committed, long sequence, long token, String
     }
 
     /** The checkpoints that one of these members holds, the newest first. */
-    List<Manifest> available(List<Member> members) {
+    private List<Manifest> available(List<Member> members) {
         return committed.stream()
                 .filter(each -> !each.holdersAmong(members).isEmpty())
                 .toList();
     }
 
-    /** Why the job can't start: it has an input or checkpoints, but none of these members holds one. */
-    Optional<String> obstacle(List<Member> members) {
-        if (committed.isEmpty() || !available(members).isEmpty()) {
+    /** The archive that a start with this attempt number restores. Empty if the job has none, or has to wait. */
+    Optional<Manifest> source(List<Member> members, int attempt) {
+        return available(members).stream().filter(acceptable(attempt)::contains).findFirst();
+    }
+
+    /** After a planned stop, the attempt's number is the same, and its member will return. So the job does not go back to an earlier checkpoint. */
+    private List<Manifest> acceptable(int attempt) {
+        return committed.stream()
+                .limit(1)
+                .filter(newest ->
+                        newest.attempt() == attempt && !newest.holders().isEmpty())
+                .findFirst()
+                .map(List::of)
+                .orElse(committed);
+    }
+
+    /** Why the job can't start: it has an input or checkpoints, but no {@link #source}. */
+    Optional<String> obstacle(List<Member> members, int attempt) {
+        if (committed.isEmpty() || source(members, attempt).isPresent()) {
             return Optional.empty();
         }
-        String holders = committed.stream()
+        String holders = acceptable(attempt).stream()
                 .flatMap(each -> each.holders().stream())
                 .distinct()
                 .collect(Collectors.joining(" or "));
-        return Optional.of(
-                holders.isEmpty()
-                        ? "all copies of its files are lost or damaged: to start over, cancel it and submit a new job"
-                        : "waits for a member that has its files: start " + holders);
+        if (holders.isEmpty()) {
+            return Optional.of(
+                    "all copies of its files are lost or damaged: to start over, cancel it and submit a new job");
+        }
+        return Optional.of("waits for a member that has its files: start " + holders
+                + (available(members).isEmpty()
+                        ? ""
+                        : ", or fetch the checkpoint before and submit that as a new job"));
     }
 
     byte[] write() {

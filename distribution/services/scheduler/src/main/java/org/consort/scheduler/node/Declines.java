@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.checkpoint.CheckpointStore;
+import org.consort.scheduler.checkpoint.DiskFullException;
 import org.consort.scheduler.checkpoint.JobDirectory;
 import org.consort.spi.Blocking;
 
@@ -95,7 +96,7 @@ final class Declines {
                                             context.folders().root())),
                                     store.freeBytes())
                             < 2 * needs.bytes()) {
-                return Optional.of(CheckpointStore.FULL);
+                return Optional.of(DiskFullException.MESSAGE);
             }
             return context.containment().obstacle(spec);
         } catch (IOException | InterruptedException | RuntimeException e) {

@@ -76,7 +76,11 @@ final class GroupScheduler implements AutoCloseable {
     private void sweep() {
         while (!Blocking.awaitUninterruptibly(closed, SWEEP_NANOS)) {
             if (context.group().state() == Group.State.ACTIVE) {
-                context.folders().sweep(context.table(), context.group().self().name());
+                context.folders()
+                        .sweep(
+                                context.table(),
+                                context.replicator().store(),
+                                context.group().self().name());
             }
         }
     }

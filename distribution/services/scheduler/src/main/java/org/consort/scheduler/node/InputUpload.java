@@ -16,6 +16,7 @@ import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.SchedulerError;
 import org.consort.scheduler.checkpoint.ArchiveId;
 import org.consort.scheduler.checkpoint.CheckpointStore;
+import org.consort.scheduler.checkpoint.DiskFullException;
 import org.consort.scheduler.checkpoint.JobDirectory;
 import org.consort.scheduler.node.CheckpointRow.Manifest;
 import org.consort.spi.Blocking;
@@ -41,7 +42,7 @@ record InputUpload(JobSlot.Context context, JobSpec spec, InputStream input, lon
                             + " bytes that this member accepts: free some disk space, raise input.limit.bytes, or use shared storage");
         } catch (IOException e) {
             throw new RejectedException(
-                    CheckpointStore.FULL.equals(e.getMessage()) ? SchedulerError.FULL : SchedulerError.INVALID_INPUT,
+                    e instanceof DiskFullException ? SchedulerError.FULL : SchedulerError.INVALID_INPUT,
                     "the input can't be used: " + JobDirectory.explain(e));
         }
     }

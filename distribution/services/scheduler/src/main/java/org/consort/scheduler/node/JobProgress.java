@@ -25,7 +25,7 @@ record JobProgress(Group group, JobTable table) {
         try {
             CheckpointRow row = table.checkpoints().known(job.id());
             return offers.obstacle(job.spec(), Needs.of(job.spec(), row), group::isOperator)
-                    .or(() -> row.obstacle(offers.members()));
+                    .or(() -> row.obstacle(offers.members(), JobLifecycle.usedAttempts(job) + 1));
         } catch (MalformedException e) {
             return Optional.of(unreadable(e));
         }

@@ -154,7 +154,7 @@ final class JobSlot {
                 ? ended
                 : files.packLastCheckpoint(ended, Blocking.join(process).wasGentle());
         if (next.isFinal()) {
-            packed = files.packResult(packed, stop);
+            packed = files.packResult(packed);
         }
         return remember(files.copy(remember(packed)));
     }

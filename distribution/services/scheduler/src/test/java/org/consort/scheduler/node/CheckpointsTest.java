@@ -169,13 +169,21 @@ class CheckpointsTest {
     }
 
     @Test
-    void the_last_checkpoint_is_kept_even_if_no_other_member_has_room() {
-        start("trap 'printf saved >restart.1; exit' TERM");
+    void the_job_waits_for_its_last_checkpoint_if_no_disk_had_room_for_it() throws Exception {
+        start("trap 'printf saved >restart.2; exit' TERM");
+        commit(1);
+        members.scheduler(0).resize(TestMembers.withoutRoomForArchives(folder));
         members.scheduler(1).resize(FULL_DISK);
 
         members.handOver(0, LIMIT);
+        members.scheduler(0).close();
+        members.scheduler(1).resize(slots(1));
 
-        assertEquals(List.of("restart.1"), names(awaitDetail("its last checkpoint has too few copies")));
+        Job job = awaitDetail("waits for a member that has its files: start a, or fetch the checkpoint before");
+        assertEquals(List.of("restart.2", "restart.1"), names(job));
+        members.reopen(0, folder, FULL_DISK);
+        assertResumes("saved", "resumed from restart.2");
+        AWAIT.until("the directory is deleted", () -> files("a/attempts-work").isEmpty());
     }
 
     @Test
@@ -216,6 +224,8 @@ class CheckpointsTest {
         commit(2);
         flipBit(archives("b").get(1));
 
+        // Unlike a planned stop, this uses up the attempt.
+        get(members.table(0).change(ID, job -> JobLifecycle.orphaned(job, JobTable.now())));
         members.leave(0);
 
         assertResumes("step 1", "resumed from restart.1, because no member has an intact copy of the later restart.2");

@@ -106,7 +106,7 @@ class JobFilesTest {
 
     @Test
     void neither_a_full_disk_nor_an_odd_file_costs_the_result() throws Exception {
-        String line = "echo 42 >answer; chmod 0 answer; ln -s /etc/hosts hosts; until [ -e " + folder
+        String line = "seq 300000 >answer; chmod 0 answer; ln -s /etc/hosts hosts; until [ -e " + folder
                 + "/go ]; do sleep 0.05; done";
         get(members.at(2).submit(JobSpec.shell("echo up; " + line).id("odd")));
         AWAIT.until(
@@ -114,20 +114,24 @@ class JobFilesTest {
                 () -> get(members.at(0).output("odd"))
                         .filter(output -> output.total() > 0)
                         .isPresent());
-        members.scheduler(0).resize(FULL_DISK);
+        members.scheduler(0).resize(TestMembers.withoutRoomForArchives(folder));
         Files.createFile(folder.resolve("go"));
-        members.await(
-                "odd",
-                "says why it waits",
-                job -> job.detail().contains("the result is not saved yet: the disk is full"));
-
-        members.scheduler(0).resize(slots(1));
 
         Job job = get(members.at(2).finished("odd"));
         assertEquals(SUCCEEDED, job.state());
         assertTrue(job.detail().contains("its result lacks 'hosts'"), job.detail());
+        members.await(
+                "odd",
+                "has moved away",
+                found -> found.archives().get(0).holders().equals(List.of("b", "c")));
+        AWAIT.until(
+                "its directory is deleted",
+                () -> folder.resolve("a/attempts-work").toFile().list().length == 0);
         assertEquals(
-                3, Files.size(members.fetch("odd", folder.resolve("result")).resolve("answer")));
+                300_000,
+                Files.readAllLines(
+                                members.fetch("odd", folder.resolve("result")).resolve("answer"))
+                        .size());
     }
 
     @Test

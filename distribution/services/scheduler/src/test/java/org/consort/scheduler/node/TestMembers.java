@@ -100,6 +100,11 @@ final class TestMembers implements AutoCloseable {
         return new Capacity(count, true, 50, 0);
     }
 
+    /** One slot, and a reserve that is in use, but not so far that jobs are paused. */
+    static Capacity withoutRoomForArchives(Path disk) {
+        return new Capacity(1, true, 50, disk.toFile().getUsableSpace() / 2 * 3);
+    }
+
     static <T> T get(CompletableFuture<T> future) {
         return future.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     }

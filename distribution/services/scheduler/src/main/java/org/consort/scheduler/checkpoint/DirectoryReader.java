@@ -1,0 +1,61 @@
+package org.consort.scheduler.checkpoint;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import org.consort.internal.Tar;
+
+/** Reads chunks of archives that exist only as directories. Each reader asks for them in order, so its {@code tar} keeps running. Thread-safe. */
+final class DirectoryReader {
+
+    private static final int MAX_IDLE = 16;
+
+    private record Cursor(Path directory, long offset, InputStream in) {}
+
+    private final Deque<Cursor> idle = new ConcurrentLinkedDeque<>();
+
+    /** Returns fewer bytes only at the end of the archive. */
+    byte[] read(Path directory, long offset, int length) throws IOException {
+        Cursor cursor = take(directory, offset);
+        boolean hasMore = false;
+        try {
+            // A pipe can't seek.
+            for (long left = offset - cursor.offset(); left > 0; left -= length) {
+                if (cursor.in().readNBytes((int) Math.min(left, length)).length == 0) {
+                    break;
+                }
+            }
+            byte[] bytes = cursor.in().readNBytes(length);
+            hasMore = bytes.length == length;
+            return bytes;
+        } finally {
+            if (hasMore) {
+                idle.add(new Cursor(directory, offset + length, cursor.in()));
+                trim(MAX_IDLE);
+            } else {
+                cursor.in().close();
+            }
+        }
+    }
+
+    private Cursor take(Path directory, long offset) throws IOException {
+        for (Cursor cursor : idle) {
+            if (cursor.directory().equals(directory) && cursor.offset() == offset && idle.remove(cursor)) {
+                return cursor;
+            }
+        }
+        return new Cursor(directory, 0, Tar.packReproducibly(directory));
+    }
+
+    /** Ends the processes of the readers that have waited longest, until only so many are left. */
+    void trim(int kept) throws IOException {
+        while (idle.size() > kept) {
+            Cursor oldest = idle.poll();
+            if (oldest != null) {
+                oldest.in().close();
+            }
+        }
+    }
+}
