@@ -104,14 +104,15 @@ public final class StandbyHandOver implements Function<Duration, Optional<String
             boolean isAnnounced =
                     announcement != null && announcement.isDone() && !announcement.isCompletedExceptionally();
             try (DatabaseSnapshot rows = database.snapshot()) {
-                List<String> candidates = database.tables().containsKey(TABLE) ? candidates(rows) : List.of();
-                if (!candidates.isEmpty() && (announcement == null || announcement.isCompletedExceptionally())) {
+                if (!database.tables().containsKey(TABLE)) {
+                    return List.of();
+                } else if (announcement == null || announcement.isCompletedExceptionally()) {
                     byte[] value = Json.write(Map.of("limitMillis", limit.toMillis()));
                     announcement = database.submit(Transaction.builder()
                             .put(TABLE, key, value, limit.plus(STOP_TIME))
                             .build());
                 }
-                return candidates.stream()
+                return candidates(rows).stream()
                         .filter(candidate -> !isAnnounced || isHolder(rows, candidate))
                         .map(candidate -> candidate.replaceFirst("/.*", ""))
                         .distinct()
