@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.consort.internal.FileTrees;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.checkpoint.CheckpointStore;
@@ -59,6 +60,15 @@ record AttemptFolders(Path root) {
         }
     }
 
+    /** The jobs that have a folder. */
+    Set<String> jobs() throws IOException {
+        return FileTrees.list(root).stream()
+                .map(folder -> NAME.matcher(folder.getFileName().toString()))
+                .filter(Matcher::matches)
+                .map(name -> name.group(1))
+                .collect(Collectors.toSet());
+    }
+
     /** Deletes what is no longer needed. Blocks. A failure is repeated in the next call. */
     void sweep(JobTable table, CheckpointStore store, String self) {
         try {
@@ -98,7 +108,8 @@ record AttemptFolders(Path root) {
         if (table.revision() < token) {
             return true;
         }
-        Optional<Job> known = table.known(id).map(VersionedJob::job);
+        Optional<VersionedJob> version = table.known(id);
+        Optional<Job> known = version.map(VersionedJob::job);
         Job job = known.filter(found ->
                         found.attempt().filter(last -> last.token() == token).isPresent())
                 .orElse(null);
@@ -110,6 +121,8 @@ record AttemptFolders(Path root) {
                     && !new JobDirectory(of(id, token).resolve("job")).isEmpty();
         }
         return job.state() == Job.State.RUNNING
+                || job.attempt().orElseThrow().member().name().equals(self)
+                        && table.awaitingReport(id).isPresent()
                 || job.state().isFinal()
                         && job.state() != Job.State.CANCELLED
                         && !JobLifecycle.isCancelled(job)
@@ -119,6 +132,7 @@ record AttemptFolders(Path root) {
                                 .onlyResult()
                                 .committed()
                                 .isEmpty()
-                        && !directory(job).isEmpty();
+                        && !directory(job).isEmpty()
+                || !table.isLatest(version.orElseThrow());
     }
 }

@@ -3,6 +3,7 @@ package org.consort.scheduler.node;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobLimits;
@@ -62,6 +63,21 @@ record AttemptResult(Cause cause, ExitStatus status, List<Manifest> archives, St
             case FAULT -> JobLifecycle.interrupted(running, status.why(), now);
         };
         return next.state() == Job.State.CANCELLED ? next : JobLifecycle.noted(next, note);
+    }
+
+    /** The next state of a job that other members have queued again or given up meanwhile. Empty if this adds nothing. */
+    Optional<Job> late(Job job, Instant now) {
+        if (job.state() == Job.State.QUEUED) {
+            return cause == Cause.FAULT ? Optional.empty() : Optional.of(next(job, now));
+        } else if (cause != Cause.COMMAND && archives.isEmpty() && isSaved) {
+            return Optional.empty();
+        }
+        // It has been reported as finished, so its state stays.
+        String news = status.exitCode().isPresent() && cause == Cause.COMMAND
+                ? "its command has exited with code " + status.exitCode().getAsInt()
+                : "its member has reported its files";
+        String detail = job.detail().split("; since then, ", 2)[0] + "; since then, " + JobLifecycle.join(news, note);
+        return Optional.of(JobLifecycle.described(job, detail, List.of()));
     }
 
     byte[] write() {

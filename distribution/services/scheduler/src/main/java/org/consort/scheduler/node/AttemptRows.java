@@ -4,6 +4,7 @@ import static org.consort.scheduler.node.JobTable.SUBMISSIONS;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.database.Database;
@@ -46,7 +47,8 @@ final class AttemptRows {
                     .put(SUBMISSIONS, key(next.id(), starts + 1), EMPTY)
                     .put(SUBMISSIONS, key(next.id(), starts + 2), EMPTY);
         } else if (row(key(next.id(), starts))
-                .filter(start -> start.revision() == was.revision())
+                .filter(start -> start.revision()
+                        == was.job().attempt().map(Job.Attempt::token).orElse(0L))
                 .isPresent()) {
             boolean isReturned = next.attempt().filter(Job.Attempt::returned).isPresent();
             transition.put(SUBMISSIONS, stopped(key(next.id(), starts)), isReturned ? RETURNED : EMPTY);
@@ -61,8 +63,11 @@ final class AttemptRows {
         return starts;
     }
 
-    /** Whether a job has an attempt left, and the members of all earlier starts have left the group or stopped them. */
-    boolean allowStart(Job job, View view) {
+    /**
+     * Whether a job has an attempt left, and the members of all earlier starts have left the group or stopped them. Only such a member or an operator
+     * can say that a start has used no attempt.
+     */
+    boolean allowStart(Job job, View view, Predicate<String> isOperator) {
         long previous = row(Key.of(job.id())).map(Row::revision).orElse(0L);
         int starts = starts(job.id());
         int used = 0;
@@ -72,13 +77,15 @@ final class AttemptRows {
                 return false;
             }
             MemberId starter = start.writer().orElseThrow();
-            Optional<Row> stop = row(stopped(start.key()))
-                    .filter(row -> row.revision() > start.revision()
-                            && row.writer().map(MemberId::name).equals(Optional.of(starter.name())));
-            if (stop.isEmpty() && !JobLifecycle.hasLeft(starter, start.revision() - database.tokenBase(), view)) {
+            Optional<Row> stop = row(stopped(start.key())).filter(row -> row.revision() > start.revision());
+            Optional<String> witness = stop.flatMap(Row::writer).map(MemberId::name);
+            boolean isOwn = witness.equals(Optional.of(starter.name()));
+            if (!isOwn && !JobLifecycle.hasLeft(starter, start.revision() - database.tokenBase(), view)) {
                 return false;
             }
-            used += stop.filter(row -> row.value().hasRemaining()).isPresent() ? 0 : 1;
+            boolean isReturned = (isOwn || witness.filter(isOperator).isPresent())
+                    && stop.orElseThrow().value().hasRemaining();
+            used += isReturned ? 0 : 1;
             previous = start.revision();
         }
         return JobLifecycle.mayStartAgain(job)

@@ -105,8 +105,15 @@ final class CheckpointTable {
                             .isEmpty()
                     && row.committed().stream().noneMatch(each -> each.archive().equals(archive))
                     && (archive.sequence() < row.sequence()
-                            || !isRunning(reading.get(JobTable.JOBS, key), archive.token()));
+                            || !mayCommit(reading.get(JobTable.JOBS, key), archive.token()));
         }
+    }
+
+    private static boolean mayCommit(Optional<Row> job, long token) {
+        return isRunning(job, token)
+                || job.filter(JobTable::awaitsReport)
+                        .filter(row -> JobText.read(row).attempt().orElseThrow().token() == token)
+                        .isPresent();
     }
 
     /** Whether {@linkplain #isGarbage garbage} may be a job's last checkpoint, whose commit was lost when the group was founded again, restored or forced. */

@@ -55,6 +55,7 @@ final class Declines {
         backoffs.values()
                 .removeIf(each -> nowNanos - each.beganNanos() > each.nanos() + Math.max(each.nanos(), FORGET_NANOS));
         reasons.clear();
+        context.disk().problem().ifPresent(why -> reasons.put(OfferTable.PAUSED, why));
     }
 
     /** Whether this member declines a job now. */
@@ -90,12 +91,13 @@ final class Declines {
         try {
             CheckpointStore store = context.replicator().store();
             // Its directory, and at least one archive of it.
-            if (spec.directory().isEmpty()
-                    && Math.min(
-                                    store.freeBytes(Files.createDirectories(
-                                            context.folders().root())),
-                                    store.freeBytes())
-                            < 2 * needs.bytes()) {
+            if (context.disk().isFull()
+                    || spec.directory().isEmpty()
+                            && Math.min(
+                                            store.freeBytes(Files.createDirectories(
+                                                    context.folders().root())),
+                                            store.freeBytes())
+                                    < 2 * needs.bytes()) {
                 return Optional.of(DiskFullException.MESSAGE);
             }
             return context.containment().obstacle(spec);

@@ -36,11 +36,16 @@ final class Departure {
      * What this member has to do with jobs now.
      *
      * @param reserved the jobs with several ranks that have reserved slots here, or use them
+     * @param busy those of them that have a command here
      * @param running all jobs that run in the group
      * @param isOffering whether an offer of this member is being written
      */
     record Work(
-            Map<String, JobSlot> slots, Set<String> reserved, Collection<VersionedJob> running, boolean isOffering) {}
+            Map<String, JobSlot> slots,
+            Set<String> reserved,
+            Set<String> busy,
+            Collection<VersionedJob> running,
+            boolean isOffering) {}
 
     Departure(Group group, JobTable table) {
         this.group = group;
@@ -81,6 +86,9 @@ final class Departure {
                 open.add(id + (slot.hasProcesses() ? " (exiting)" : " (saving)"));
             }
         });
+        if (System.nanoTime() - beganNanos < TimeUnit.MILLISECONDS.toNanos(stopMillis())) {
+            work.busy().forEach(id -> open.add(id + " (ranks)"));
+        }
         if (hasGroup) {
             work.reserved().stream()
                     .filter(id -> !work.slots().containsKey(id)

@@ -60,12 +60,14 @@ final class GroupScheduler implements AutoCloseable {
                 table,
                 containment,
                 new AttemptFolders(attempts),
+                new DiskWatch(attempts, store),
                 new CheckpointReplicator(group, table, store),
                 Executors.newCachedThreadPool(task -> Daemons.create(task, "consort-job-attempt")));
         runner = new JobRunner(context, capacity);
         api = new SchedulerApi(context, runner);
         resize(capacity);
         context.workers().execute(this::sweep);
+        context.workers().execute(context.disk()::run);
         registrations = List.of(
                 group.subject(RemoteShellServer.SUBJECT).registerReceiver(runner::receive),
                 table.watch(runner),
@@ -94,6 +96,7 @@ final class GroupScheduler implements AutoCloseable {
         api.limitInput(capacity.inputBytes());
         runner.resize(capacity);
         if (capacity.slots() > 0) {
+            context.disk().expectCommands();
             // So that the status has the result before the first job.
             context.workers().execute(() -> {
                 try {
@@ -105,9 +108,9 @@ final class GroupScheduler implements AutoCloseable {
         }
     }
 
-    /** See {@link JobRunner#refusal}. */
+    /** Why this node runs no jobs although it has slots. */
     Optional<String> refusal() {
-        return runner.refusal();
+        return runner.refusal().or(() -> context.disk().problem().map(why -> "its jobs are paused, because " + why));
     }
 
     /** See {@link Containment#limitation}. */

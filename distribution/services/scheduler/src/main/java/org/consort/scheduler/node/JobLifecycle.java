@@ -86,7 +86,16 @@ final class JobLifecycle {
         return interrupted(job, "member " + job.attempt().orElseThrow().member().name() + " left the group", now);
     }
 
-    /** The same for any cause that is not the command's fault. */
+    /**
+     * Its member was missing when the group began to work again, and may have been stopped on purpose. A job that may run twice is queued again,
+     * without using up an attempt. Any other has to wait for that member, which knows how it has ended.
+     */
+    static Optional<Job> missed(Job job, Instant now) {
+        String why = "member " + job.attempt().orElseThrow().member().name() + " has not returned with the group";
+        return job.spec().attempts() > 1 || isCancelled(job) ? Optional.of(returned(job, why, now)) : Optional.empty();
+    }
+
+    /** Like {@link #orphaned}, for any cause that is not the command's fault. */
     static Job interrupted(Job job, String cause, Instant now) {
         Attempt last = job.attempt().orElseThrow();
         String why = cause + " during attempt " + last.number();
@@ -132,6 +141,11 @@ final class JobLifecycle {
 
     /** Adds to what a job's state says. */
     static Job noted(Job job, String note) {
+        return described(job, join(job.detail(), note), job.archives());
+    }
+
+    /** The same job with another description. */
+    static Job described(Job job, String detail, List<Job.Archive> archives) {
         return new Job(
                 job.spec(),
                 job.index(),
@@ -140,8 +154,8 @@ final class JobLifecycle {
                 job.submitted(),
                 job.ended(),
                 job.exitCode(),
-                join(job.detail(), note),
-                job.archives());
+                detail,
+                archives);
     }
 
     static Job lost(Job job, String because, Instant now) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.consort.Group;
 import org.consort.Member;
+import org.consort.MemberId;
 import org.consort.NotExecutedException;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.node.CheckpointRow.Manifest;
@@ -23,12 +24,15 @@ record JobProgress(Group group, JobTable table) {
     /** What a queued job lacks, other than free slots and the jobs that it depends on. */
     Optional<String> obstacle(Job job, Offers offers) {
         try {
-            CheckpointRow row = table.checkpoints().known(job.id());
-            return offers.obstacle(job.spec(), Needs.of(job.spec(), row), group::isOperator)
-                    .or(() -> row.obstacle(offers.members(), JobLifecycle.usedAttempts(job) + 1));
+            return obstacle(job, table.checkpoints().known(job.id()), offers);
         } catch (MalformedException e) {
             return Optional.of(unreadable(e));
         }
+    }
+
+    private Optional<String> obstacle(Job job, CheckpointRow row, Offers offers) {
+        return offers.obstacle(job.spec(), Needs.of(job.spec(), row), group::isOperator)
+                .or(() -> row.obstacle(offers.members(), JobLifecycle.usedAttempts(job) + 1));
     }
 
     /** Adds the archives to a job, and what it waits for or has resumed from. */
@@ -44,23 +48,19 @@ record JobProgress(Group group, JobTable table) {
             archives =
                     row.committed().stream().map(each -> describe(each, offers)).toList();
             if (job.state() == Job.State.QUEUED) {
-                note = JobLifecycle.join(obstacle(job, offers).orElse(""), offers.declines(Needs.of(job.spec(), row)));
-            } else if (JobLifecycle.isRunning(job, row.token())) {
-                note = row.note();
+                note = JobLifecycle.join(
+                        obstacle(job, row, offers).orElse(""), offers.declines(Needs.of(job.spec(), row)));
+            } else if (job.state() == Job.State.RUNNING) {
+                Job.Attempt attempt = job.attempt().orElseThrow();
+                note = JobLifecycle.join(
+                        offers.delays(attempt.slots().keySet().stream().map(MemberId::name)),
+                        attempt.token() == row.token() ? row.note() : "");
             }
         } catch (MalformedException e) {
             note = unreadable(e);
         }
-        return new Job(
-                job.spec(),
-                job.index(),
-                job.state(),
-                job.attempt(),
-                job.submitted(),
-                job.ended(),
-                job.exitCode(),
-                note.contains(job.detail()) ? note : JobLifecycle.join(job.detail(), note),
-                archives);
+        return JobLifecycle.described(
+                job, note.contains(job.detail()) ? note : JobLifecycle.join(job.detail(), note), archives);
     }
 
     private static Job.Archive describe(Manifest each, Offers offers) {

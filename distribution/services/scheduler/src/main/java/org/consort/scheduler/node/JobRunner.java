@@ -3,6 +3,7 @@ package org.consort.scheduler.node;
 import static org.consort.scheduler.Job.State.QUEUED;
 import static org.consort.scheduler.Job.State.RUNNING;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -87,6 +88,9 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     /** Attempts that the group may have given to this member without its knowledge. Their commands have not run. */
     private final Map<String, Job.Attempt> unanswered = new HashMap<>();
 
+    /** Jobs whose folder may have an outcome that the group lacks. */
+    private final Set<String> unreported;
+
     private long activeNanos = System.nanoTime();
     private long inViewNanos = System.nanoTime();
     private volatile boolean refused;
@@ -94,7 +98,8 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     /** The offer that is being written. */
     private Optional<Offer> offering = Optional.empty();
 
-    JobRunner(JobSlot.Context context, Capacity capacity) {
+    JobRunner(JobSlot.Context context, Capacity capacity) throws IOException {
+        this.unreported = new HashSet<>(context.folders().jobs());
         this.context = context;
         this.group = context.group();
         this.table = context.table();
@@ -187,6 +192,9 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
 
     @Override
     public void onState(Group.State state, String why) {
+        if (state != Group.State.ACTIVE) {
+            thread.execute(absences::interrupt);
+        }
         wake();
     }
 
@@ -203,7 +211,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         } else if (!capacity.unprotected() && group.stack().security().equals("none")) {
             request.reject("the group's security level is 'none'");
         } else {
-            thread.execute(() -> shell.receive(request));
+            thread.execute(() -> {
+                shell.receive(request);
+                shell.handOver(departure.stopMillis());
+            });
         }
     }
 
@@ -250,8 +261,9 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         }
         if (departure.stopMillis() > 0) {
             slots.values().forEach(slot -> slot.handOver(name, Duration.ofMillis(departure.stopMillis())));
+            shell.handOver(departure.stopMillis());
             departure.check(
-                    new Departure.Work(slots, shell.jobs(), board.in(RUNNING), offering.isPresent()),
+                    new Departure.Work(slots, shell.jobs(), shell.busyJobs(), board.in(RUNNING), offering.isPresent()),
                     nowNanos - activeNanos);
         }
         if (isIn) {
@@ -271,6 +283,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                 board.all().stream().filter(unprotected::includes).forEach(job -> endUnlessRunning(job, view));
             }
             board.in(RUNNING).forEach(running -> follow(running, view));
+            unreported.removeIf(this::reportLate);
             view.member(name).filter(self -> self.id().equals(group.self())).ifPresent(self -> startJobs(self));
             forgetOldest();
         }
@@ -278,17 +291,32 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
 
     /** Whether a slot is free again: the result of its job is in the table, or the job is no longer this member's. */
     private boolean isOver(String id, JobSlot slot) {
-        boolean isOpen = board.get(id).filter(slot::isOpenIn).isPresent();
-        if (!isOpen && slot.hasProcesses()) {
+        if (board.get(id).filter(slot::isOpenIn).isPresent()) {
+            return false;
+        } else if (unreported.add(id) && slot.hasProcesses()) {
             LOG.warn(
                     "group={} job={} is killed, because the group has given up its attempt at this member",
                     group.name(),
                     id);
         }
-        if (!isOpen) {
-            slot.kill("the attempt is over");
+        slot.kill("the attempt is over");
+        return slot.isIdle();
+    }
+
+    /** Records the outcome of an attempt that the group has given up, unless a later one has begun. Returns whether nothing is left to do. */
+    private boolean reportLate(String id) {
+        if (slots.containsKey(id)
+                || !table.tablesExist()
+                || table.known(id)
+                        .filter(known -> known.job().state() == RUNNING && isOurs(known.job()))
+                        .isPresent()) {
+            return false;
         }
-        return !isOpen;
+        Optional<VersionedJob> known = table.awaitingReport(id).filter(each -> isOurs(each.job()));
+        Optional<AttemptResult> result = known.flatMap(each -> context.folders().read(each.job()));
+        Optional<Job> next = result.flatMap(how -> how.late(known.orElseThrow().job(), JobTable.now()));
+        next.ifPresent(end -> record(known.orElseThrow(), end, result.orElseThrow()));
+        return next.isEmpty();
     }
 
     /** An attempt belongs to a node, because it can outlast an incarnation. */
@@ -301,9 +329,12 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         Job.Attempt attempt = job.attempt().orElseThrow();
         JobSlot slot = slots.get(job.id());
         if (!isOurs(job)) {
-            if (absences.isLost(attempt.member(), attempt.token(), view)) {
-                change(running, JobLifecycle.orphaned(job, JobTable.now()), Optional.empty());
-            }
+            Optional<Job> next = switch (absences.of(attempt.member(), attempt.token(), view)) {
+                case EXPECTED -> Optional.empty();
+                case LOST -> Optional.of(JobLifecycle.orphaned(job, JobTable.now()));
+                case MISSING -> JobLifecycle.missed(job, JobTable.now()).filter(any -> group.isOperator(name));
+            };
+            next.ifPresent(end -> change(running, end, Optional.empty()));
         } else if (slot == null) {
             record(running, endOf(job));
         } else if (slot.hasBegun()
@@ -334,16 +365,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
 
     private void followRanks(JobSlot slot, Job.Attempt attempt, View view) {
         for (MemberId member : attempt.slots().keySet()) {
-            if (member.name().equals(name)) {
-                continue;
-            } else if (absences.isLost(member, attempt.token(), view)) {
+            if (!member.name().equals(name)
+                    && absences.of(member, attempt.token(), view) != Absences.Verdict.EXPECTED) {
                 slot.interrupt("member " + member.name() + " left the group");
             }
-            view.member(member.name())
-                    .flatMap(table.offers()::of)
-                    .map(published -> published.offer().stopMillis())
-                    .filter(millis -> millis > 0)
-                    .ifPresent(millis -> slot.handOver(member.name(), Duration.ofMillis(millis)));
         }
     }
 
@@ -508,7 +533,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         } else if (!group.isOperator(submitter.get())) {
             return Optional.of("its submitter '" + submitter.get() + "' is not in security.operators");
         }
-        return table.attempts().allowStart(job, view)
+        return table.attempts().allowStart(job, view, group::isOperator)
                 ? Optional.empty()
                 : Optional.of("it was queued again, but the log does not show that its earlier attempts were lost");
     }
@@ -577,7 +602,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     private void record(VersionedJob running, AttemptResult result) {
-        Job end = after(running, result);
+        record(running, after(running, result), result);
+    }
+
+    private void record(VersionedJob running, Job end, AttemptResult result) {
         var unused = change(running, end, finalOutput(end, result), keepFiles(end, result))
                 .thenAcceptAsync(
                         reply -> {

@@ -41,6 +41,7 @@ final class JobSlot {
             JobTable table,
             Containment containment,
             AttemptFolders folders,
+            DiskWatch disk,
             CheckpointReplicator replicator,
             ExecutorService workers) {}
 
@@ -106,7 +107,8 @@ final class JobSlot {
             Optional<Manifest> source = files.restore(stop);
             Map<String, String> variables = Map.of();
             if (job.spec().ranks() > 1) {
-                ranks = Optional.of(new RemoteShellClient(job, scratch, context.group(), this::interrupt));
+                ranks = Optional.of(
+                        new RemoteShellClient(job, scratch, context.group(), this::interrupt, this::handOver));
                 variables = ranks.get().prepare(launcher.scratch(scratch), source, stop);
             }
             if (stop.isDone()) {
@@ -131,6 +133,7 @@ final class JobSlot {
     /** Returns when all processes of the attempt have ended. */
     private ExitStatus follow(AttemptFiles files, Optional<RemoteShellClient> ranks) throws InterruptedException {
         CommandProcess command = Blocking.join(process);
+        context.disk().add(command);
         var unused = stop.thenAccept(first -> command.end(first.why(), graceLeft()));
         if (job.spec().checkpoint().isPresent()) {
             files.saveWhileRunning(command);
@@ -221,6 +224,11 @@ final class JobSlot {
     boolean isOpenIn(VersionedJob known) {
         long token = job.attempt().orElseThrow().token();
         return !hasBegun || known.revision() < token || JobLifecycle.isRunning(known.job(), token);
+    }
+
+    /** Whether it has nothing more to run or to save. */
+    boolean isIdle() {
+        return !hasBegun || result.isDone();
     }
 
     /** Whether the group has given the job to this slot. */

@@ -120,6 +120,24 @@ final class JobTable {
                 .isPresent();
     }
 
+    /** A job in this member's replica, if it {@linkplain #awaitsReport(Row) awaits a report}. */
+    Optional<VersionedJob> awaitingReport(String id) {
+        return database.get(JOBS, Key.of(id)).filter(JobTable::awaitsReport).flatMap(JobTable::version);
+    }
+
+    /** Whether another node has ended a job's last attempt, so that its own member may still have its outcome and its last files. */
+    static boolean awaitsReport(Row row) {
+        return version(row)
+                .map(VersionedJob::job)
+                .filter(job -> (job.state() == Job.State.QUEUED || job.state() == Job.State.LOST)
+                        && !JobLifecycle.isCancelled(job))
+                .flatMap(Job::attempt)
+                .filter(last -> !row.writer()
+                        .map(MemberId::name)
+                        .equals(Optional.of(last.member().name())))
+                .isPresent();
+    }
+
     boolean tablesExist() {
         return database.tables().keySet().containsAll(TABLES);
     }

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.Outcome;
@@ -35,6 +36,9 @@ import org.consort.scheduler.JobSpec;
 final class OfferTable {
 
     static final String NAME = "scheduler.offers";
+
+    /** Among the reasons for declining jobs, the key of that for pausing the running ones. */
+    static final String PAUSED = "paused";
 
     private static final Pattern TEXT =
             Pattern.compile("slots=(\\d{1,5}) reserved=(\\d{1,5}) job=(\\S*) revision=(\\d{1,18}) stops=(\\d{1,18})");
@@ -84,6 +88,19 @@ final class OfferTable {
                             .add(each.member().name())));
             return byReason.entrySet().stream()
                     .map(each -> "declined by " + String.join(", ", each.getValue()) + ": " + each.getKey())
+                    .collect(Collectors.joining("; "));
+        }
+
+        /** Which of these nodes keep a running job from making progress, and why; empty if none does. */
+        String delays(Stream<String> nodes) {
+            return nodes.sorted()
+                    .flatMap(node -> all.stream()
+                            .filter(each -> each.member().name().equals(node))
+                            .findFirst()
+                            .map(each -> Stream.ofNullable(
+                                            each.offer().declined().get(PAUSED))
+                                    .map(why -> "paused on " + node + ", because " + why))
+                            .orElse(Stream.of("waits for the scheduler of " + node + ": start it, or cancel the job")))
                     .collect(Collectors.joining("; "));
         }
 

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.consort.ConsortException;
 import org.consort.Group;
@@ -81,9 +82,15 @@ final class RemoteShellClient implements AutoCloseable {
 
     private long commands;
     private final Consumer<String> lost;
+    private final BiConsumer<String, Duration> stopping;
 
-    /** {@code lost} gets the reason, on any thread, if the attempt can't use one of its members. */
-    RemoteShellClient(Job job, Path folder, Group group, Consumer<String> lost) {
+    /**
+     * The callbacks run on any thread.
+     *
+     * @param lost gets the reason if the attempt can't use one of its members
+     * @param stopping gets the name of a member that is stopping, and how long the job has to exit
+     */
+    RemoteShellClient(Job job, Path folder, Group group, Consumer<String> lost, BiConsumer<String, Duration> stopping) {
         this.job = job;
         this.attempt = job.attempt().orElseThrow();
         this.others = attempt.slots().keySet().stream()
@@ -93,6 +100,7 @@ final class RemoteShellClient implements AutoCloseable {
         this.group = group;
         this.messenger = group.subject(RemoteShellServer.SUBJECT);
         this.lost = lost;
+        this.stopping = stopping;
     }
 
     /**
@@ -102,6 +110,7 @@ final class RemoteShellClient implements AutoCloseable {
      */
     Map<String, String> prepare(Path visible, Optional<Manifest> source, CompletableFuture<?> stop)
             throws IOException, InterruptedException {
+        others.forEach(this::watch);
         Map<String, CompletableFuture<ByteBuffer>> replies = new TreeMap<>();
         others.forEach(member -> replies.put(member.name(), ask(member, RemoteShellServer.prepare(job, source))));
         for (Map.Entry<String, CompletableFuture<ByteBuffer>> reply : replies.entrySet()) {
@@ -111,16 +120,20 @@ final class RemoteShellClient implements AutoCloseable {
                 throw new IOException("member " + reply.getKey() + ": " + StandardCharsets.UTF_8.decode(failure));
             }
         }
-        // These are rejected as soon as a member no longer has the attempt.
-        others.forEach(member -> {
-            var unusedToo = ask(
-                    member,
-                    RemoteShellServer.request(job, RemoteShellServer.Type.WATCH).buffer());
-        });
         Map<String, String> variables = writeFiles(visible);
         Mailbox mailbox = new Mailbox(folder.resolve("calls"));
         var unused = closed.thenRun(Daemons.start(() -> forwardUntilClosed(mailbox), "consort-job-shell")::interrupt);
         return variables;
+    }
+
+    /** The request is rejected as soon as the member no longer has the attempt. */
+    private void watch(MemberId member) {
+        var unused = ask(
+                        member,
+                        RemoteShellServer.request(job, RemoteShellServer.Type.WATCH)
+                                .buffer())
+                .thenAccept(reply -> stopping.accept(
+                        member.name(), Duration.ofMillis(ByteReader.of(reply).getLong(0, Integer.MAX_VALUE))));
     }
 
     private Map<String, String> writeFiles(Path visible) throws IOException {

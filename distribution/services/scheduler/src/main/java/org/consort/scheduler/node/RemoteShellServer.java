@@ -16,6 +16,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.consort.DirectMessage;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.checkpoint.JobDirectory;
@@ -49,7 +51,7 @@ final class RemoteShellServer {
     enum Type {
         /** Restores an archive, if there is one. The reply is empty, or says why that has failed. */
         PREPARE,
-        /** Is never answered, but rejected when the attempt ends here. */
+        /** Is answered when this member stops, with the milliseconds that jobs have to exit. It is rejected when the attempt ends here. */
         WATCH,
         /** Runs a line. The reply has the exit code and the output. */
         RUN,
@@ -81,7 +83,7 @@ final class RemoteShellServer {
             if (latest != null && reply.isCompletedExceptionally()) {
                 latest.reject(NO_SLOT);
             } else if (latest != null) {
-                latest.reply(Blocking.join(reply));
+                latest.reply(Blocking.join(reply).duplicate());
             }
         }
     }
@@ -114,9 +116,9 @@ final class RemoteShellServer {
                     commands.values().stream().map(call -> call.reply).toArray(CompletableFuture<?>[]::new));
         }
 
-        CompletableFuture<Void> giveUp(Duration grace) {
+        CompletableFuture<Void> giveUp() {
             steps.values().forEach(call -> call.reply.cancel(false));
-            return endCommands(grace);
+            return endCommands(Duration.ZERO);
         }
     }
 
@@ -166,7 +168,7 @@ final class RemoteShellServer {
                             job.revision() == each.queued.revision() || JobLifecycle.isRunning(job.job(), each.token))
                     .isEmpty();
             if (isOver) {
-                var unused = each.giveUp(Duration.ZERO);
+                var unused = each.giveUp();
             }
             return isOver;
         });
@@ -177,11 +179,28 @@ final class RemoteShellServer {
         return Set.copyOf(reservations.keySet());
     }
 
+    /** The jobs that have a command here. */
+    Set<String> busyJobs() {
+        return reservations.entrySet().stream()
+                .filter(each -> !each.getValue().processes.isEmpty())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
+    /** Tells the first member of each attempt if this one is stopping. That works in a blocked group too. */
+    void handOver(long stopMillis) {
+        if (stopMillis > 0) {
+            reservations.values().stream()
+                    .flatMap(each -> Stream.ofNullable(each.steps.get(Type.WATCH)))
+                    .forEach(watch -> watch.reply.complete(
+                            new ByteWriter().putLong(stopMillis).buffer()));
+        }
+    }
+
     /** Kills all commands, and forgets their jobs. Completes when they have ended. */
     CompletableFuture<Void> clear() {
-        CompletableFuture<Void> ended = CompletableFuture.allOf(reservations.values().stream()
-                .map(each -> each.giveUp(Duration.ZERO))
-                .toArray(CompletableFuture<?>[]::new));
+        CompletableFuture<Void> ended = CompletableFuture.allOf(
+                reservations.values().stream().map(Reservation::giveUp).toArray(CompletableFuture<?>[]::new));
         reservations.clear();
         return ended;
     }
@@ -280,6 +299,7 @@ final class RemoteShellServer {
                     scratch);
             CommandProcess command = CommandProcess.start(job, shell, launcher);
             reservation.processes.add(command);
+            context.disk().add(command);
             if (reservation.end.isDone()) {
                 command.end("its attempt has ended", Blocking.join(reservation.end));
             }

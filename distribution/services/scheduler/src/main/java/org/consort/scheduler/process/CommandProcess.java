@@ -79,6 +79,8 @@ public final class CommandProcess {
     private final AtomicLong killAfterNanos = new AtomicLong(Long.MAX_VALUE);
 
     private volatile boolean wasGentle;
+    private volatile boolean isPaused;
+    private volatile boolean isHeld;
 
     private CommandProcess(JobSpec spec, Invocation invocation, Containment.Launcher launcher, Process guard) {
         this.guard = guard;
@@ -204,13 +206,38 @@ public final class CommandProcess {
      * case, or until the command {@linkplain #isEnding is ending}.
      */
     public boolean pause() throws IOException {
+        isPaused = true;
         return signalUnlessEnding("STOP") && isQuiet();
     }
 
     /** Ends a pause. */
-    public void resume() throws IOException {
-        if (signalUnlessEnding("CONT")) {
-            awaitStopped(false);
+    public void resume() {
+        isPaused = false;
+        if (update()) {
+            try {
+                awaitStopped(false);
+            } catch (IOException e) {
+                LOG.debug("can't tell whether a job has resumed", e);
+            }
+        }
+    }
+
+    /** Keeps all processes stopped or lets them continue, apart from any {@link #pause}. A command that is ending is not held. Does not block. */
+    public void hold(boolean isWanted) {
+        if (isWanted || isHeld) {
+            isHeld = isWanted;
+            update();
+        }
+    }
+
+    /** Returns whether the processes were told to continue. */
+    private boolean update() {
+        lock.lock();
+        try {
+            boolean stops = isHeld || isPaused;
+            return signalUnlessEnding(stops ? "STOP" : "CONT") && !stops;
+        } finally {
+            lock.unlock();
         }
     }
 

@@ -1,6 +1,7 @@
 package org.consort.scheduler.node;
 
 import static org.consort.scheduler.Job.State.LOST;
+import static org.consort.scheduler.Job.State.QUEUED;
 import static org.consort.scheduler.Job.State.SUCCEEDED;
 import static org.consort.scheduler.node.TestMembers.AWAIT;
 import static org.consort.scheduler.node.TestMembers.get;
@@ -8,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,12 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.consort.Group;
 import org.consort.junit.ConsortExtension;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.JobTarget;
 import org.consort.scheduler.Scheduler;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -43,11 +47,15 @@ class AbsenceTest {
 
     /** Members a and b have a slot. */
     private Scheduler open(Duration absence) throws IOException {
-        for (String name : List.of("a", "b", "c")) {
-            Capacity capacity = new Capacity(name.equals("c") ? 0 : 1, true, 50, 0, 0, absence);
-            schedulers.put(name, new GroupScheduler(consort.group(name), folder.resolve(name), Set::of, capacity));
-        }
-        return schedulers.get("c").api();
+        open("a", 1, absence);
+        open("b", 1, absence);
+        return open("c", 0, absence);
+    }
+
+    private Scheduler open(String name, int slots, Duration absence) throws IOException {
+        Capacity capacity = new Capacity(slots, true, 50, 0, 0, absence);
+        schedulers.put(name, new GroupScheduler(consort.group(name), folder.resolve(name), Set::of, capacity));
+        return schedulers.get(name).api();
     }
 
     @AfterEach
@@ -113,6 +121,89 @@ class AbsenceTest {
         Job job = get(scheduler.finished("long"));
         assertEquals(List.of(SUCCEEDED, 1), List.of(job.state(), job.archives().size()));
         assertEquals("42\n", get(scheduler.output("long")).orElseThrow().text());
+    }
+
+    @Test
+    void a_member_that_was_stopped_while_the_group_was_down_costs_no_attempt_however_late_it_returns()
+            throws Exception {
+        open(Duration.ofHours(1));
+        schedulers.get("a").resize(TestMembers.slots(2));
+        String line = "cat restart 2>/dev/null && exit; trap 'echo saved >restart; exit' TERM; " + waitForGo();
+        JobSpec spec = JobSpec.shell(line).checkpoint("restart", 2).at(JobTarget.member("a"));
+        get(schedulers.get("c").api().submit(spec.id("once")));
+        get(schedulers.get("c").api().submit(spec.id("twice").attempts(2)));
+        AWAIT.until("both run", () -> folder.resolve("runs").toFile().length() == "up\nup\n".length());
+        List.of("b", "c").forEach(name -> schedulers.get(name).close());
+        exclude("a");
+        consort.awaitState("a", Group.State.BLOCKED);
+        AWAIT.until(
+                "it has handed over",
+                () -> schedulers.get("a").handOver(Duration.ofMinutes(1)).isEmpty());
+        schedulers.get("a").close();
+
+        open("b", 0, Duration.ofMillis(100));
+        Scheduler scheduler = open("c", 0, Duration.ofMillis(100));
+        AWAIT.until("one is queued", () -> job("twice").state() == QUEUED);
+        assertEquals(
+                "waits for the scheduler of a: start it, or cancel the job",
+                job("once").detail());
+        consort.heal();
+        open("a", 1, Duration.ofHours(1));
+
+        for (String id : List.of("once", "twice")) {
+            Job job = get(scheduler.finished(id));
+            assertEquals(
+                    List.of(SUCCEEDED, 1),
+                    List.of(job.state(), job.attempt().orElseThrow().number()));
+            assertEquals("saved\n", get(scheduler.output(id)).orElseThrow().text());
+        }
+    }
+
+    @Test
+    void a_job_that_was_given_up_gets_its_files_when_its_member_returns() throws Exception {
+        Scheduler scheduler = open(Duration.ofMillis(100));
+        schedulers.get("a").resize(new Capacity(1, true, 50, 0, 0, Duration.ofHours(1)));
+        get(scheduler.submit(
+                JobSpec.shell("echo 42 >answer; " + waitForGo()).id("long").at(JobTarget.member("a"))));
+        exclude("a");
+        assertEquals(LOST, get(scheduler.finished("long")).state());
+
+        consort.heal();
+
+        AWAIT.until("it has a result", () -> job("long").archives().size() == 1);
+        assertEquals(
+                "member a left the group during attempt 1; since then, its member has reported its files",
+                job("long").detail());
+        get(scheduler.fetch("long", job("long").archives().get(0).sha256(), OutputStream.nullOutputStream()));
+    }
+
+    @Test
+    @Tag("full")
+    void a_member_with_ranks_hands_over_in_a_blocked_group() throws Exception {
+        consort.start("d");
+        consort.awaitView("a", "b", "c", "d");
+        Scheduler scheduler = open(Duration.ofHours(1));
+        String line = "cat restart 2>/dev/null && exit; trap 'echo saved >restart; exit' TERM; "
+                + "consort-rsh $(sed -n '2s/ .*//p' $CONSORT_HOSTFILE) '" + waitForGo() + "' & wait";
+        get(scheduler.submit(JobSpec.shell(line).id("long").ranks(2).checkpoint("restart", 2)));
+        AWAIT.until("it runs", () -> Files.exists(folder.resolve("runs")));
+        String second = job("long").attempt().orElseThrow().member().name().equals("a") ? "b" : "a";
+        consort.cut("a", "b");
+        consort.awaitState(second, Group.State.BLOCKED);
+
+        AWAIT.until(
+                "it has handed over",
+                () -> schedulers.get(second).handOver(Duration.ofMinutes(1)).isEmpty());
+        schedulers.get(second).close();
+        consort.heal();
+        open(second, 1, Duration.ofHours(1));
+
+        assertEquals(SUCCEEDED, get(scheduler.finished("long")).state());
+        assertEquals("saved\n", get(scheduler.output("long")).orElseThrow().text());
+    }
+
+    private Job job(String id) {
+        return get(schedulers.get("c").api().job(id)).orElseThrow();
     }
 
     @Test

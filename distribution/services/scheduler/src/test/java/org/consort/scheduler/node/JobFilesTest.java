@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -132,6 +133,46 @@ class JobFilesTest {
                 Files.readAllLines(
                                 members.fetch("odd", folder.resolve("result")).resolve("answer"))
                         .size());
+    }
+
+    @Test
+    void jobs_are_paused_while_the_disk_is_full() throws Exception {
+        Path ballast = folder.resolve("a/attempts-work/ballast");
+        Capacity roomy = new Capacity(1, true, 50, 1 << 20);
+        members.scheduler(0).resize(roomy);
+        Path go = folder.resolve("go");
+        get(members.at(2)
+                .submit(JobSpec.shell("echo up; until [ -e " + go + " ]; do sleep 0.05; done")
+                        .id("big")));
+        AWAIT.until(
+                "it runs",
+                () -> get(members.at(0).output("big"))
+                        .filter(output -> output.total() > 0)
+                        .isPresent());
+        AWAIT.until("there is a ballast", () -> ballast.toFile().length() == 1 << 18);
+
+        members.scheduler(0).resize(FULL_DISK);
+
+        members.await("big", "says so", job -> job.detail().startsWith("paused on a, because the disk is full"));
+        assertTrue(members.scheduler(0).refusal().orElseThrow().startsWith("its jobs are paused"));
+        AWAIT.until("it is stopped", () -> !Files.exists(ballast) && isStopped(go.toString()));
+        Files.createFile(go);
+        members.scheduler(0).resize(roomy);
+        assertEquals(SUCCEEDED, get(members.at(2).finished("big")).state());
+    }
+
+    private static boolean isStopped(String argument) {
+        return ProcessHandle.current()
+                .descendants()
+                .filter(process -> process.info().commandLine().orElse("").contains(argument))
+                .anyMatch(process -> {
+                    try {
+                        return Files.readString(Path.of("/proc/" + process.pid() + "/stat"))
+                                .contains(") T ");
+                    } catch (IOException hasEnded) {
+                        return false;
+                    }
+                });
     }
 
     @Test

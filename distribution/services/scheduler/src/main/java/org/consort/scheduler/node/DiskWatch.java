@@ -1,0 +1,119 @@
+package org.consort.scheduler.node;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.consort.scheduler.checkpoint.CheckpointStore;
+import org.consort.scheduler.process.CommandProcess;
+import org.consort.spi.Blocking;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps jobs from filling the disk of their directories, which may also have the group's log. It pauses all commands when half of the reserve is
+ * used, until all of it is free again. A command can take the rest between two looks, so a ballast file is deleted then. Thread-safe.
+ */
+final class DiskWatch {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
+    private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+    private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int RESERVE_PER_BALLAST = 4;
+
+    private final Path root;
+    private final Path ballast;
+    private final CheckpointStore store;
+    private final Set<CommandProcess> commands = ConcurrentHashMap.newKeySet();
+    private volatile CompletableFuture<Void> added = new CompletableFuture<>();
+    private volatile boolean isFull;
+    private volatile boolean isNeeded;
+
+    /** The size of the ballast, even if it could not be made. */
+    private long ballastBytes;
+
+    DiskWatch(Path root, CheckpointStore store) {
+        this.root = root;
+        this.ballast = root.resolve("ballast");
+        this.store = store;
+    }
+
+    /** Watches a command until it ends. */
+    void add(CommandProcess command) {
+        commands.add(command);
+        var unused = command.ended().thenRun(() -> commands.remove(command));
+        added.complete(null);
+    }
+
+    /** This member runs jobs, so it needs the ballast. */
+    void expectCommands() {
+        isNeeded = true;
+        added.complete(null);
+    }
+
+    boolean isFull() {
+        return isFull;
+    }
+
+    /** Why commands are paused, and what to do about it. */
+    Optional<String> problem() {
+        return isFull && !commands.isEmpty()
+                ? Optional.of("the disk is full: free some space, cancel a job, or lower disk.reserve.bytes")
+                : Optional.empty();
+    }
+
+    /** Watches until this thread is interrupted. */
+    void run() {
+        try {
+            while (true) {
+                added = new CompletableFuture<>();
+                look();
+                Blocking.await(added, commands.isEmpty() || isFull ? IDLE_NANOS : BUSY_NANOS);
+            }
+        } catch (InterruptedException isClosed) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void look() throws InterruptedException {
+        long reserveBytes = store.reserveBytes();
+        long freeBytes = root.toFile().getUsableSpace() - reserveBytes;
+        boolean wasFull = isFull;
+        // A directory that does not exist has no space either.
+        isFull = freeBytes < (wasFull ? 0 : -reserveBytes / 2) && Files.isDirectory(root);
+        commands.forEach(command -> command.hold(isFull));
+        if (isFull && !wasFull) {
+            LOG.warn("the disk of {} is full, so jobs are paused until disk.reserve.bytes are free", root);
+        }
+        try {
+            if (isFull) {
+                ballastBytes = 0;
+                Files.deleteIfExists(ballast);
+            } else if (isNeeded && freeBytes >= 0 && ballastBytes != reserveBytes / RESERVE_PER_BALLAST) {
+                ballastBytes = reserveBytes / RESERVE_PER_BALLAST;
+                allocateBallast(ballastBytes);
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    "a job that writes very fast can fill the disk, because {} can't be used: {}",
+                    ballast,
+                    e.toString());
+        }
+    }
+
+    private void allocateBallast(long bytes) throws IOException, InterruptedException {
+        Files.deleteIfExists(ballast);
+        if (bytes > 0) {
+            Process program = new ProcessBuilder("fallocate", "-l", String.valueOf(bytes), ballast.toString())
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            if (program.waitFor() != 0) {
+                throw new IOException("fallocate has failed");
+            }
+        }
+    }
+}
