@@ -64,11 +64,12 @@ metadata:
   name: shop
   labels: {app.kubernetes.io/name: shop}
 spec:
-  # Keep found.quorum above half of this.
+  # Keep found.quorum above half of replicas + maxSurge.
   replicas: 3
   strategy:
-    # An old pod stops only when a new one has the data.
-    rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
+    # The next pod stops only when the last new one has the data. With a surge, three new pods could
+    # start an empty group while the only old one that is left is cut off.
+    rollingUpdate: {maxSurge: 0, maxUnavailable: 1}
   selector:
     matchLabels: {app.kubernetes.io/name: shop}
   template:

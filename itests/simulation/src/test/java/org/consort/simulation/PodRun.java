@@ -50,6 +50,8 @@ final class PodRun {
         SCALE_TO_ZERO,
         /** Pods are removed and replaced, but still run behind a partition. */
         REMOVE,
+        /** All pods are cut off, evicted and replaced. Some stay in DNS, because their machines can't confirm their end. */
+        EVICT,
         /** All pods but one are lost, and that one is out of reach while the new ones start. */
         HIDE_SURVIVOR,
         /** A member is cut off while a rollout replaces all others. */
@@ -133,9 +135,10 @@ final class PodRun {
         switch (task) {
             case LOSE -> lose(some(), random.chance(0.5) ? 0 : random.between(0, 40_000));
             case KILL -> some().forEach(this::restart);
-            case ROLL_OUT -> List.copyOf(pods).forEach(this::replace);
+            case ROLL_OUT -> List.copyOf(pods).forEach(replicas % 2 == 0 ? this::replace : this::replaceWithoutSurge);
             case SCALE_TO_ZERO -> scaleToZero();
             case REMOVE -> remove(random.chance(0.5) ? some() : allBut(random.pick(pods)));
+            case EVICT -> evict();
             case HIDE_SURVIVOR -> hideSurvivor();
             case ROLL_OUT_BESIDE_PARTITION -> rollOutBesidePartition();
             case DNS_OUTAGE -> outage();
@@ -173,6 +176,12 @@ final class PodRun {
         SimMachine next = newPod();
         await(next.name() + " is ready", () -> isActive(next));
         delete(old);
+    }
+
+    private void replaceWithoutSurge(SimMachine old) {
+        delete(old);
+        SimMachine next = newPod();
+        await(next.name() + " is ready", () -> isActive(next));
     }
 
     private void delete(SimMachine pod) {
@@ -217,6 +226,28 @@ final class PodRun {
         withoutDns.clear();
         pass(random.between(0, 15_000));
         removed.forEach(pod -> kill(pod, true));
+    }
+
+    private void evict() {
+        rules.excuseLosses();
+        List<SimMachine> evicted = List.copyOf(pods);
+        List<SimMachine> listed = some();
+        partition(evicted);
+        pods.clear();
+        evicted.stream().filter(pod -> !listed.contains(pod)).forEach(this::unlist);
+        if (random.chance(0.3)) {
+            long millis = random.between(1_000, 50_000);
+            evicted.forEach(pod -> pause(pod, millis));
+        }
+        replenish();
+        pass(random.between(20_000, 45_000));
+        if (random.chance(0.5)) {
+            lose(List.of(random.pick(pods)), 0);
+        }
+        pass(random.between(0, 20_000));
+        evicted.forEach(pod -> kill(pod, true));
+        listed.forEach(this::unlist);
+        repair();
     }
 
     private void hideSurvivor() {

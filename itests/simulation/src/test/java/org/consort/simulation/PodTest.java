@@ -46,6 +46,11 @@ class PodTest {
         seeds.forEach(seed -> PodRun.run(seed, Task.REMOVE));
     }
 
+    @FixedSeeds(100)
+    void evicted_pods_stop_before_their_replacements_found_a_group(Seeds.Chunk seeds) {
+        seeds.forEach(seed -> PodRun.run(seed, Task.EVICT));
+    }
+
     @Test
     void fresh_seeds() {
         Seeds.fresh("PodTest", 12).forEach(PodRun::run);
@@ -66,6 +71,48 @@ class PodTest {
         start("c");
         pass(20);
         assertTogether("a", "b", "c");
+    }
+
+    @Test
+    void a_sole_member_stops_when_the_lookups_list_its_replacements_and_they_get_its_state() {
+        deploy();
+        var receipt =
+                ask("a", group -> group.submit(ByteBuffer.allocate(1), "once")).orThrow();
+        shrinkToOne();
+        list("a", "d", "e", "f");
+        pass(7);
+        assertFalse(ask("a", Group::readPoint).isDone());
+
+        start("d", "e", "f");
+        pass(25);
+        assertTogether("a", "d", "e", "f");
+        assertEquals(
+                receipt,
+                ask("d", group -> group.submit(ByteBuffer.allocate(1), "once")).orThrow());
+    }
+
+    @Test
+    void a_sole_member_that_has_slept_through_its_replacement_does_not_serve_again() {
+        deploy();
+        shrinkToOne();
+        for (String other : List.of("d", "e", "f")) {
+            var unused = site.cut(site.machine("a"), site.machine(other));
+        }
+        site.machine("a").pause(40_000);
+        list("a", "d", "e", "f");
+        start("d", "e", "f");
+        pass(35);
+        assertTogether("d", "e", "f");
+        list("a", "d", "e");
+        pass(7);
+        assertFalse(ask("a", Group::readPoint).isDone());
+    }
+
+    private void shrinkToOne() {
+        Stream.of("b", "c").forEach(name -> site.machine(name).kill(true));
+        list("a");
+        pass(30);
+        assertTogether("a");
     }
 
     @Test

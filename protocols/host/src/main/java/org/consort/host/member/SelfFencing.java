@@ -6,6 +6,7 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.admission.discovery.GroupSearch;
+import org.consort.host.admission.join.Sponsor;
 import org.consort.host.admission.policy.Listing;
 import org.consort.host.admission.retained.CrashReports;
 import org.consort.host.kernel.context.End;
@@ -25,12 +26,15 @@ import org.slf4j.LoggerFactory;
 final class SelfFencing implements MembershipListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(SelfFencing.class);
+    private static final String REPLACED =
+            "the lookup of the seeds lists fewer members than found.quorum, and other nodes that may have replaced them";
 
     private final MemberContext context;
     private final GroupState state;
     private final Peers peers;
     private final GroupSearch search;
     private final CrashReports crashReports;
+    private final Sponsor sponsor;
     private final Listing listing;
 
     /** A longer gap between two ticks is a pause of this process. */
@@ -61,12 +65,19 @@ final class SelfFencing implements MembershipListener {
         }
     }
 
-    SelfFencing(MemberContext context, GroupState state, Peers peers, GroupSearch search, CrashReports crashReports) {
+    SelfFencing(
+            MemberContext context,
+            GroupState state,
+            Peers peers,
+            GroupSearch search,
+            CrashReports crashReports,
+            Sponsor sponsor) {
         this.context = context;
         this.state = state;
         this.peers = peers;
         this.search = search;
         this.crashReports = crashReports;
+        this.sponsor = sponsor;
         this.listing = search.listing();
         this.pauseNanos = context.settings().timing().suspicionNanos() / 3;
     }
@@ -76,8 +87,9 @@ final class SelfFencing implements MembershipListener {
         joinedNanos = context.now();
         tickedNanos = joinedNanos;
         sentNanos = joinedNanos;
-        // A side that admits a node has a lease. Until the first tick has run, so has this member.
-        servesUntilNanos = joinedNanos + 1;
+        // A side that admits a node has a lease. Until the first tick has run, so has this member. A founder has its
+        // own, in which the others join.
+        servesUntilNanos = view.size() == 1 ? Math.max(joinedNanos + 1, listing.leaseEndNanos()) : joinedNanos + 1;
         forces = View.forces(view.line());
         tick(joinedNanos);
     }
@@ -106,15 +118,20 @@ final class SelfFencing implements MembershipListener {
             completeNanos = Math.min(completeNanos, lastNanos);
         }
         search.watchListing(contactNanos, nowNanos);
-        if (nowNanos < servesUntilNanos && state.missing().names().isEmpty() && !listing.isDenied()) {
+        boolean isReplaced = listing.mayBeReplaced(
+                context.settings().foundQuorum(), sponsor.joiners(), nowNanos >= servesUntilNanos);
+        boolean isDenied = isReplaced || listing.isDenied();
+        if (nowNanos < servesUntilNanos && state.missing().names().isEmpty() && !isDenied) {
             servesUntilNanos = Math.max(servesUntilNanos, completeNanos + listing.leaseNanos());
         }
-        servesUntilNanos = Math.max(servesUntilNanos, listing.leaseEndNanos());
+        if (!isReplaced) {
+            servesUntilNanos = Math.max(servesUntilNanos, listing.leaseEndNanos());
+        }
         if (nowNanos < servesUntilNanos) {
             isFenced = false;
             state.fence(servesUntilNanos, "");
         } else {
-            stopServing(servesUntilNanos, nowNanos);
+            stopServing(isReplaced ? REPLACED : listing.whyUnconfirmed(), isDenied, nowNanos);
         }
     }
 
@@ -138,15 +155,15 @@ final class SelfFencing implements MembershipListener {
         }
     }
 
-    /** A member that is not listed ends, so that it can't win a merge. Its node retains the state, in case the lookups list it again. */
-    private void stopServing(long sinceNanos, long nowNanos) {
-        String why = "other nodes may continue without this one, because " + listing.whyUnconfirmed();
+    /** A member that is not listed, or may have been replaced, ends, so that it can't win a merge. Its node retains the state, in case the lookups list it again. */
+    private void stopServing(String reason, boolean isDenied, long nowNanos) {
+        String why = "other nodes may continue without this one, because " + reason;
         if (!isFenced) {
             isFenced = true;
             LOG.warn("CONSORT-H309 group={} member={} stops serving: {}", context.name(), context.self(), why);
         }
-        state.fence(sinceNanos, why);
-        if (listing.isDenied() && nowNanos - joinedNanos >= listing.leaseNanos()) {
+        state.fence(servesUntilNanos, why);
+        if (isDenied && nowNanos - joinedNanos >= listing.leaseNanos()) {
             context.finish(End.RENEWED, why);
         }
     }

@@ -33,7 +33,8 @@ final class Serving implements Role {
         this.probe = new PartitionProbe(parts.context, parts.peers, parts.paths, parts.search);
         this.voterChanges = new VoterChanges(parts.context, parts.state, parts.peers, parts.sender);
         this.leave = new GracefulLeave(parts.context, parts.state, parts.submissions, owner::request);
-        this.fencing = new SelfFencing(parts.context, parts.state, parts.peers, parts.search, parts.crashReports);
+        this.fencing = new SelfFencing(
+                parts.context, parts.state, parts.peers, parts.search, parts.crashReports, parts.sponsor);
         parts.membership.subscribe(probe, fencing);
         FrameDispatcher.Routes routes = frames.in(Phase.SERVING);
         routes.fromPeer(FrameKind.HEARTBEAT, (from, in, now) -> heartbeat(from, Heartbeat.read(in), now));

@@ -447,8 +447,12 @@ public final class Joiner {
     JoinResponse notInGroup(JoinRequest request) {
         List<String> addresses = search.onJoinRequest(request.joiner());
         StateCopy own = recovery.describe();
-        if (context.phase() == Phase.READING || crashReports.isReading() || recovery.hasLog()) {
-            String why = recovery.hasLog() ? "" : "this node is reading its files: ";
+        boolean isReading = context.phase() == Phase.READING || crashReports.isReading();
+        // A founder must not count a node that another group is admitting.
+        if (isReading
+                || recovery.hasLog()
+                || receiver != null && search.listing().isEnabled()) {
+            String why = isReading && !recovery.hasLog() ? "this node is reading its files: " : "";
             return new JoinResponse(
                     JoinResponse.Verdict.WAIT, why + context.status().stateDetail(), "", addresses, 0, List.of(), own);
         }

@@ -2,10 +2,12 @@ package org.consort.host.admission.policy;
 
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.host.base.network.TransportAddress;
@@ -43,6 +45,9 @@ public final class Listing {
 
     private String failure = "";
     private Map<String, Long> ours = Map.of();
+    /** The same with the members that are out of contact. */
+    private Set<String> members = Set.of();
+
     private long leaseEndNanos = NEVER;
     private Map<String, MemberId> answers = Map.of();
     private long answersSinceNanos;
@@ -96,6 +101,7 @@ public final class Listing {
      * @param contactNanos for each, when the node there last worked with this one. Its listing says nothing about the time after that
      */
     public void confirmBy(Map<String, Long> contactNanos, long nowNanos) {
+        members = keys(contactNanos.keySet());
         ours = new HashMap<>();
         contactNanos.forEach((address, lastNanos) -> {
             if (nowNanos - lastNanos < leaseNanos()) {
@@ -175,9 +181,29 @@ public final class Listing {
      */
     public String doubtOfFounder(int quorum, long nowNanos) {
         Set<String> silent = silent();
-        int nodes = Set.copyOf(answers.values()).size();
+        long nodes = latest.stream()
+                .filter(answers::containsKey)
+                .map(answers::get)
+                .distinct()
+                .count();
         boolean areReplaced = !silent.isEmpty() && nodes >= 2 * quorum - 1 && silent.size() < quorum;
         return areReplaced ? doubt(Set.of(), timeoutNanos, nowNanos) : doubt(nowNanos);
+    }
+
+    /**
+     * The other side of {@link #doubtOfFounder}: whether the listed nodes outside this member's group may found a new one.
+     *
+     * @param joiners the nodes that this member sends the state to. They are no founders
+     * @param hasLapsed whether this member has been without a lease. It may then have missed the lookups that listed all founders
+     */
+    public boolean mayBeReplaced(int quorum, Stream<Member> joiners, boolean hasLapsed) {
+        Set<String> together = new HashSet<>(ours.keySet());
+        joiners.forEach(joiner -> together.addAll(keys(joiner.addresses().values())));
+        long others = latest.stream()
+                .filter(address -> !members.contains(address) && !together.contains(address))
+                .count();
+        return together.stream().filter(latest::contains).count() < quorum
+                && others >= (hasLapsed ? 1 : 2 * quorum - 1);
     }
 
     private Set<String> silent() {
