@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -15,6 +16,9 @@ import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
+import org.consort.database.Database;
+import org.consort.database.Key;
+import org.consort.database.machine.DatabaseFactory;
 import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
 import org.consort.simulation.PodRun.Task;
@@ -34,7 +38,10 @@ class PodTest {
             .with("unlisted.timeout.ms", "15000");
 
     @AutoClose
-    private final SimSite site = new SimSite(1, List.of(new RingFactory(), new QuorumFactory()), List.of());
+    private final SimSite site =
+            new SimSite(1, List.of(new RingFactory(), new QuorumFactory()), List.of(new DatabaseFactory()));
+
+    private final LockClients locks = new LockClients(site.clock());
 
     @FixedSeeds(100)
     void random_tasks_of_a_deployment(Seeds.Chunk seeds) {
@@ -95,9 +102,7 @@ class PodTest {
     void a_sole_member_that_has_slept_through_its_replacement_does_not_serve_again() {
         deploy();
         shrinkToOne();
-        for (String other : List.of("d", "e", "f")) {
-            var unused = site.cut(site.machine("a"), site.machine(other));
-        }
+        cut("a", "d", "e", "f");
         site.machine("a").pause(40_000);
         list("a", "d", "e", "f");
         start("d", "e", "f");
@@ -106,6 +111,95 @@ class PodTest {
         list("a", "d", "e");
         pass(7);
         assertFalse(ask("a", Group::readPoint).isDone());
+    }
+
+    @Test
+    void a_joiner_does_not_count_both_for_its_sponsor_and_for_founders() {
+        deployWithLargeState();
+        site.limitDownlinks(site.machine("f"), 300_000);
+        cut("a", "d", "e");
+        list("a", "d", "e", "f");
+        start("d", "e", "f");
+        passWithLocks(20);
+        cut("a", "f");
+        passWithLocks(40);
+        assertTogether("d", "e", "f");
+    }
+
+    @Test
+    void a_transfer_from_before_a_pause_gives_no_lease() {
+        deployWithLargeState();
+        site.limitDownlinks(site.machine("f"), 300_000);
+        cut("a", "d", "e");
+        list("a", "f");
+        start("f");
+        passWithLocks(3);
+        site.machine("a").pause(40_000);
+        passWithLocks(1);
+        cut("a", "f");
+        list("a", "d", "e", "f");
+        start("d", "e");
+        passWithLocks(60);
+        assertTogether("d", "e", "f");
+    }
+
+    @Test
+    void a_group_continues_after_a_long_outage_beside_a_dead_address() {
+        deploy();
+        site.machine("c").kill(true);
+        list("a", "b", "c", "d");
+        start("d");
+        pass(20);
+        Stream.of("a", "b", "d").forEach(name -> site.machine(name).pause(12_000));
+        pass(45);
+        assertTogether("a", "b", "d");
+    }
+
+    @Test
+    void a_joiner_has_a_lease_after_a_long_transfer() {
+        GroupSettings ofFive = SETTINGS.with("found.quorum", "3");
+        list("a", "b", "c");
+        Stream.of("a", "b", "c").forEach(name -> site.machine(name).start(ofFive));
+        pass(20);
+        fill();
+        shrinkToOne();
+        site.limitDownlinks(site.machine("f"), 300_000);
+        list("a", "f", "late");
+        site.machine("f").start(ofFive);
+        pass(60);
+        assertTogether("a", "f");
+    }
+
+    private void deployWithLargeState() {
+        deploy();
+        fill();
+        shrinkToOne();
+    }
+
+    /** Writes 10 MB that can't be compressed. */
+    private void fill() {
+        ask("a", group -> group.get(Database.class).create("large")).orThrow();
+        byte[] value = new byte[1_000_000];
+        for (int key = 0; key < 10; key++) {
+            new Random(key).nextBytes(value);
+            Key row = Key.of(key);
+            ask("a", group -> group.get(Database.class).put("large", row, value))
+                    .orThrow();
+        }
+    }
+
+    private void cut(String one, String... others) {
+        Stream.of(others).forEach(other -> {
+            var unused = site.cut(site.machine(one), site.machine(other));
+        });
+    }
+
+    private void passWithLocks(int seconds) {
+        for (int step = 0; step < 10 * seconds; step++) {
+            site.clock().runUntil(site.clock().nowNanos() + 100 * VirtualClock.MILLI);
+            var unused =
+                    locks.step(Stream.of("a", "d", "e", "f").map(site::machine).toList());
+        }
     }
 
     private void shrinkToOne() {

@@ -71,11 +71,18 @@ final class SimLink {
             return Offer.ACCEPTED;
         }
         inFlight.add(wrap(frame));
-        lastArrival = Math.max(lastArrival, network.clock().nowNanos() + delay())
-                + network.transmissionNanos(to.id().name(), frame.length());
         long attempt = attempts;
-        network.clock().at(lastArrival, () -> arrive(attempt));
+        int bytes = frame.length();
+        network.uplink(from.id().name())
+                .ifPresentOrElse(
+                        uplink -> uplink.send(this, bytes, () -> travel(bytes, attempt)), () -> travel(bytes, attempt));
         return Offer.ACCEPTED;
+    }
+
+    private void travel(int bytes, long attempt) {
+        lastArrival = Math.max(lastArrival, network.clock().nowNanos() + delay())
+                + network.transmissionNanos(to.id().name(), bytes);
+        network.clock().at(lastArrival, () -> arrive(attempt));
     }
 
     /** Breaks the link now: what has not arrived is lost. */

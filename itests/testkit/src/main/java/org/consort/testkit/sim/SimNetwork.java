@@ -28,6 +28,7 @@ final class SimNetwork {
     private final Map<Path, Integer> cuts = new LinkedHashMap<>();
     private final Set<String> firewalled = new HashSet<>();
     private final Set<String> filtered = new HashSet<>();
+    private final Map<String, SimUplink> uplinks = new HashMap<>();
     private final Map<String, Long> bandwidths = new HashMap<>();
     private final Set<FrameInFlight> frames = java.util.Collections.newSetFromMap(new java.util.IdentityHashMap<>());
 
@@ -140,6 +141,15 @@ final class SimNetwork {
     /** Limits each link to a node; {@link Long#MAX_VALUE} ends the limit. */
     void throttle(String node, long bytesPerSecond) {
         bandwidths.put(node, bytesPerSecond);
+    }
+
+    /** Limits what a node sends, on all its links together. */
+    void limitUplink(String node, long bytesPerSecond) {
+        uplinks.put(node, new SimUplink(clock(), bytesPerSecond));
+    }
+
+    Optional<SimUplink> uplink(String node) {
+        return uplinks.isEmpty() ? Optional.empty() : Optional.ofNullable(uplinks.get(node));
     }
 
     /** For how long a frame occupies a link to this node. */

@@ -58,6 +58,16 @@ public final class SimSite implements AutoCloseable {
         context.nameServer = server;
     }
 
+    /** Limits what a machine sends from now on, on all its links together. Frames wait for as long as it takes. */
+    public void limitUplink(SimMachine machine, long bytesPerSecond) {
+        context.network.limitUplink(machine.name(), bytesPerSecond);
+    }
+
+    /** Limits each link to a machine. */
+    public void limitDownlinks(SimMachine machine, long bytesPerSecond) {
+        context.network.throttle(machine.name(), bytesPerSecond);
+    }
+
     /** Drops all frames between two machines, until the result is run. */
     public Runnable cut(SimMachine one, SimMachine other) {
         context.network.cut(one.name(), other.name());

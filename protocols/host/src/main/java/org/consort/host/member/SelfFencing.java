@@ -118,10 +118,10 @@ final class SelfFencing implements MembershipListener {
             completeNanos = Math.min(completeNanos, lastNanos);
         }
         search.watchListing(contactNanos, nowNanos);
-        boolean isReplaced = listing.mayBeReplaced(
-                context.settings().foundQuorum(), sponsor.joiners(), nowNanos >= servesUntilNanos);
-        boolean isDenied = isReplaced || listing.isDenied();
-        if (nowNanos < servesUntilNanos && state.missing().names().isEmpty() && !isDenied) {
+        // Until then, founders have not waited long enough since the lookup that gave this member its lease.
+        boolean hasLapsed = nowNanos >= servesUntilNanos + listing.quietNanos() - listing.leaseNanos();
+        boolean isReplaced = listing.mayBeReplaced(context.settings().foundQuorum(), sponsor.joiners(), hasLapsed);
+        if (nowNanos < servesUntilNanos && state.missing().names().isEmpty() && !isReplaced && !listing.isDenied()) {
             servesUntilNanos = Math.max(servesUntilNanos, completeNanos + listing.leaseNanos());
         }
         if (!isReplaced) {
@@ -131,7 +131,10 @@ final class SelfFencing implements MembershipListener {
             isFenced = false;
             state.fence(servesUntilNanos, "");
         } else {
-            stopServing(isReplaced ? REPLACED : listing.whyUnconfirmed(), isDenied, nowNanos);
+            stopServing(
+                    isReplaced ? REPLACED : listing.whyUnconfirmed(),
+                    isReplaced && hasLapsed || listing.isDenied(),
+                    nowNanos);
         }
     }
 

@@ -98,6 +98,15 @@ public final class GroupSearch {
         discovery.startLookup();
     }
 
+    /** Like {@link #watchListing}, for a node that is no member. */
+    public void watchOwnListing(long nowNanos) {
+        if (listing.isEnabled()) {
+            Map<String, Long> own = new HashMap<>();
+            paths.own().forEach(address -> own.put(address, nowNanos));
+            watchListing(own, nowNanos);
+        }
+    }
+
     /** The configured seeds. */
     Discovery discovery() {
         return discovery;
@@ -116,11 +125,7 @@ public final class GroupSearch {
 
     /** Begins a round if one is due, and gives up on addresses that have not answered in time. */
     public void tick(long nowNanos) {
-        if (listing.isEnabled()) {
-            Map<String, Long> own = new HashMap<>();
-            paths.own().forEach(address -> own.put(address, nowNanos));
-            watchListing(own, nowNanos);
-        }
+        watchOwnListing(nowNanos);
         if (!inRound && nowNanos >= nextRoundNanos && discovery.isReady()) {
             beginRound(nowNanos);
         }

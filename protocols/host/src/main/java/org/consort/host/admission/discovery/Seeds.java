@@ -296,7 +296,9 @@ public final class Seeds {
             }
         }
         listing.answering(answering, nowNanos);
-        return isFounder && existing().stream().noneMatch(seed -> seed.hadState)
+        // A node with retained state asks those that answer for theirs.
+        return existing().stream()
+                        .noneMatch(seed -> seed.hadState && (isFounder || !answering.containsKey(seed.address)))
                 ? listing.doubtOfFounder(quorum, nowNanos)
                 : listing.doubt(nowNanos);
     }

@@ -509,7 +509,8 @@ public final class Joiner {
                 retained.retain(state, state.view().line());
             }
         }
-        if (mayBeInView || recovery.hasLog()) {
+        // The sponsor may still serve. With a new incarnation, founders wait for this node from the beginning.
+        if (mayBeInView || recovery.hasLog() || search.listing().isEnabled()) {
             context.finish(End.RENEWED, why);
         }
     }

@@ -194,11 +194,14 @@ public final class Listing {
      * The other side of {@link #doubtOfFounder}: whether the listed nodes outside this member's group may found a new one.
      *
      * @param joiners the nodes that this member sends the state to. They are no founders
-     * @param hasLapsed whether this member has been without a lease. It may then have missed the lookups that listed all founders
+     * @param hasLapsed whether this member has long been without a lease. It may then have missed the lookups that listed all founders, and the end of
+     *     its transfers
      */
     public boolean mayBeReplaced(int quorum, Stream<Member> joiners, boolean hasLapsed) {
         Set<String> together = new HashSet<>(ours.keySet());
-        joiners.forEach(joiner -> together.addAll(keys(joiner.addresses().values())));
+        if (!hasLapsed) {
+            joiners.forEach(joiner -> together.addAll(keys(joiner.addresses().values())));
+        }
         long others = latest.stream()
                 .filter(address -> !members.contains(address) && !together.contains(address))
                 .count();
