@@ -10,11 +10,13 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
@@ -43,6 +45,9 @@ public final class CheckpointTransfer implements AutoCloseable {
     private static final int MAX_READS = 1024;
     private static final int MAX_COPIES = 16;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(8);
+    private static final Duration POLL = Duration.ofMillis(500);
+    private static final long SYNC_BYTES_PER_SECOND = 100 << 20;
     private static final long SLOWEST_BYTES_PER_SECOND = 256 << 10;
 
     /** A request has its type, the name of an archive, and a number. */
@@ -58,6 +63,10 @@ public final class CheckpointTransfer implements AutoCloseable {
     private final Messenger messenger;
     private final CheckpointStore store;
     private final Registration receiver;
+
+    /** When each node has last asked for a chunk. */
+    private final Map<String, Long> readNanos = new ConcurrentHashMap<>();
+
     // Copies wait for reads at other members, so the two can't share threads.
     private final ExecutorService reads = pool(1, new ArrayBlockingQueue<>(MAX_READS));
     private final ExecutorService copies = pool(MAX_COPIES, new SynchronousQueue<>());
@@ -74,10 +83,23 @@ public final class CheckpointTransfer implements AutoCloseable {
                 0, threads, 1, TimeUnit.MINUTES, queue, task -> Daemons.create(task, "consort-checkpoint-transfer"));
     }
 
-    /** Returns true when a member has a verified copy of this member's archive on its disk, or false if it has no scheduler. */
-    public boolean copyTo(Member member, ArchiveId id, long bytes) throws IOException, InterruptedException {
+    /**
+     * Returns true when a member has a verified copy of this member's archive on its disk, or false if it has no scheduler.
+     *
+     * @param hasAlternative whether to give up early if the member stops reading, as it does if its disk hangs
+     */
+    public boolean copyTo(Member member, ArchiveId id, long bytes, boolean hasAlternative)
+            throws IOException, InterruptedException {
         CompletableFuture<ByteBuffer> copied =
                 messenger.to(member).ask(request(Request.COPY, id, bytes), timeout(bytes));
+        long patienceNanos = PATIENCE.plusSeconds(bytes / SYNC_BYTES_PER_SECOND).toNanos();
+        long beganNanos = System.nanoTime();
+        while (hasAlternative && !Blocking.await(copied, POLL.toNanos())) {
+            if (System.nanoTime() - Math.max(beganNanos, readNanos.getOrDefault(member.name(), beganNanos))
+                    > patienceNanos) {
+                throw new IOException("its copy makes no progress: check its disk");
+            }
+        }
         if (await(Outcome.of(copied)) instanceof Outcome.NotExecuted<?> refusal
                 && refusal.reason() == Outcome.Reason.NO_SUCH_TARGET) {
             return false;
@@ -171,6 +193,9 @@ public final class CheckpointTransfer implements AutoCloseable {
             ArchiveId id = ArchiveId.read(in);
             long number = in.getCounter();
             in.atEnd();
+            if (type == Request.READ) {
+                readNanos.put(message.sender().name(), System.nanoTime());
+            }
             (type == Request.READ ? reads : copies).execute(() -> answer(message, type, id, number));
         } catch (MalformedException e) {
             message.reject(e.getMessage());

@@ -36,6 +36,7 @@ final class Absences {
     private Map<String, Long> earlier = Map.of();
     private final Map<String, Boolean> crashed = new HashMap<>();
     private long timeoutNanos;
+    private long settleNanos;
 
     /** Since when this member has seen the group work without a break; the revision is {@link Long#MAX_VALUE} while it does not. */
     private long workingSinceNanos;
@@ -65,7 +66,8 @@ final class Absences {
         } else if (workingSinceRevision == Long.MAX_VALUE) {
             workingSinceRevision = table.revision();
             workingSinceNanos = System.nanoTime();
-        } else if (System.nanoTime() - workingSinceNanos >= timeoutNanos) {
+            settleNanos = 3 * group.status().suspicionTimeout().toNanos();
+        } else if (System.nanoTime() - workingSinceNanos >= settleNanos) {
             table.offers().in(group.view()).members().forEach(member -> seen.add(member.name()));
         }
         earlier = sinceNanos;
@@ -79,12 +81,15 @@ final class Absences {
         if (!JobLifecycle.hasLeft(member, token - table.tokenBase(), view)
                 || now.flatMap(table.offers()::of).isPresent()) {
             return Verdict.EXPECTED;
-        } else if (now.isEmpty() && crashed.computeIfAbsent(member.name(), group::hasCrashed)) {
+        }
+        boolean isWitnessed = token > workingSinceRevision || seen.contains(member.name());
+        // A node that is stopped while its group is blocked can't leave, so its end looks like a crash.
+        if (isWitnessed && now.isEmpty() && crashed.computeIfAbsent(member.name(), group::hasCrashed)) {
             return Verdict.LOST;
         }
         long nanos = System.nanoTime()
                 - sinceNanos.computeIfAbsent(member.name(), name -> earlier.getOrDefault(name, System.nanoTime()));
-        if (token > workingSinceRevision || seen.contains(member.name())) {
+        if (isWitnessed) {
             return nanos >= timeoutNanos ? Verdict.LOST : Verdict.EXPECTED;
         }
         // A member that has seen it go comes first.

@@ -219,13 +219,14 @@ final class AttemptFiles {
             Optional<Path> newest =
                     policy.isPresent() ? directory.find(policy.get()).newestSince(packed) : Optional.empty();
             if (newest.isPresent() && !wasGentle) {
-                throw new IOException(newest.get() + " was still open when the command was stopped");
+                note = "its last checkpoint is not saved: " + newest.get()
+                        + " was still open when the command was stopped";
+                LOG.warn("job={} {}", job.id(), note);
             } else if (newest.isPresent()) {
                 uncommitted = Optional.of(pack(Kind.CHECKPOINT, newest.get().toString()));
             }
         } catch (IOException | UncheckedIOException e) {
-            note = "its last checkpoint is not saved: " + JobDirectory.explain(e);
-            LOG.warn("job={} {}", job.id(), note);
+            return unsaved(ended.with(uncommitted.stream().toList(), ""), "its last checkpoint", e);
         }
         return ended.with(uncommitted.stream().toList(), note);
     }
@@ -241,14 +242,27 @@ final class AttemptFiles {
             return ended.with(
                     Stream.concat(ended.archives().stream(), Stream.of(result)).toList(), omitted);
         } catch (IOException | UncheckedIOException e) {
-            String where = whereResultIs(" (" + JobDirectory.explain(e) + ")");
-            LOG.warn("job={} {}", job.id(), where);
-            return ended.unsaved(where);
+            return unsaved(ended, "its result", e);
         }
     }
 
-    String whereResultIs(String reason) {
-        return "its result is not saved" + reason + ", but is in " + directory.path() + " on member "
+    /** What has to be recorded if the node stops before it has saved anything. */
+    AttemptResult unsaved(AttemptResult ended, boolean isFinal) {
+        boolean isHandedOver = ended.cause() == AttemptResult.Cause.HAND_OVER
+                && job.spec().checkpoint().isPresent();
+        return isFinal || isHandedOver
+                ? ended.unsaved(where(isFinal ? "its result" : "its last checkpoint", ""))
+                : ended;
+    }
+
+    private AttemptResult unsaved(AttemptResult ended, String what, Exception cause) {
+        String where = where(what, " (" + JobDirectory.explain(cause) + ")");
+        LOG.warn("job={} {}", job.id(), where);
+        return ended.unsaved(where);
+    }
+
+    private String where(String what, String reason) {
+        return what + " is not saved" + reason + ", but is in " + directory.path() + " on member "
                 + attempt.member().name();
     }
 

@@ -1,5 +1,10 @@
 package org.consort.scheduler.node;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.SYNC;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,21 +48,35 @@ record AttemptFolders(Path root) {
     void write(Job job, AttemptResult result) {
         try {
             Files.move(
-                    Files.write(of(job).resolve("draft"), result.write()),
+                    Files.write(of(job).resolve("draft"), result.write(), CREATE, TRUNCATE_EXISTING, WRITE, SYNC),
                     of(job).resolve("ended"),
                     StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
-            LOG.debug("job={} only this scheduler can record its end", job.id(), e);
+            LOG.warn("job={} its outcome can't be kept on disk, in case this node stops: {}", job.id(), e.toString());
         }
     }
 
     /** Empty if the attempt had not ended when its scheduler did. */
     Optional<AttemptResult> read(Job job) {
+        return read(of(job));
+    }
+
+    private static Optional<AttemptResult> read(Path folder) {
         try {
-            return Optional.of(AttemptResult.read(Files.readAllBytes(of(job).resolve("ended"))));
+            return Optional.of(AttemptResult.read(Files.readAllBytes(folder.resolve("ended"))));
         } catch (IOException | MalformedException e) {
             return Optional.empty();
         }
+    }
+
+    /** Frees the space of an attempt's {@code $TMPDIR}, since its folder may stay. */
+    void deleteTemporaryFiles(Job job) {
+        delete(of(job).resolve("scratch/tmp"));
+    }
+
+    /** The same for the attempts of an earlier scheduler. Call it before any other starts. */
+    void deleteTemporaryFiles() throws IOException {
+        FileTrees.list(root).forEach(folder -> delete(folder.resolve("scratch/tmp")));
     }
 
     /** The jobs that have a folder. */
@@ -110,6 +129,15 @@ record AttemptFolders(Path root) {
         }
         Optional<VersionedJob> version = table.known(id);
         Optional<Job> known = version.map(VersionedJob::job);
+        if (known.filter(open -> open.index() < token
+                                && open.state() != Job.State.SUCCEEDED
+                                && open.state() != Job.State.CANCELLED
+                                && !JobLifecycle.isCancelled(open))
+                        .isPresent()
+                && read(of(id, token)).filter(end -> !end.isSaved()).isPresent()) {
+            // It has the only copy of a last checkpoint.
+            return true;
+        }
         Job job = known.filter(found ->
                         found.attempt().filter(last -> last.token() == token).isPresent())
                 .orElse(null);

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.StringJoiner;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -135,13 +136,15 @@ final class CheckpointReplicator implements AutoCloseable {
                 .forEach(holders::add);
         candidates.removeAll(holders);
         // Each job has its own order, which spreads the load.
-        Collections.shuffle(candidates, new Random(archive.archive().job().hashCode()));
+        Collections.shuffle(
+                candidates,
+                new Random(new SplittableRandom(archive.archive().job().hashCode()).nextLong()));
         StringJoiner failures = new StringJoiner("; ");
         while (holders.size() < copies && !candidates.isEmpty()) {
             Member next = preferOtherHost(candidates, holders);
             candidates.remove(next);
             try {
-                if (transfer.copyTo(next, archive.archive(), archive.bytes())) {
+                if (transfer.copyTo(next, archive.archive(), archive.bytes(), !candidates.isEmpty())) {
                     holders.add(next);
                 }
             } catch (IOException e) {

@@ -1,8 +1,10 @@
 package org.consort.scheduler.node;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -72,7 +74,7 @@ final class DiskWatch {
             while (true) {
                 added = new CompletableFuture<>();
                 look();
-                Blocking.await(added, commands.isEmpty() || isFull ? IDLE_NANOS : BUSY_NANOS);
+                Blocking.await(added, commands.isEmpty() ? IDLE_NANOS : BUSY_NANOS);
             }
         } catch (InterruptedException isClosed) {
             Thread.currentThread().interrupt();
@@ -92,16 +94,33 @@ final class DiskWatch {
         try {
             if (isFull) {
                 ballastBytes = 0;
-                Files.deleteIfExists(ballast);
+                makeRoom(freeBytes + reserveBytes < reserveBytes / RESERVE_PER_BALLAST / 2);
             } else if (isNeeded && freeBytes >= 0 && ballastBytes != reserveBytes / RESERVE_PER_BALLAST) {
                 ballastBytes = reserveBytes / RESERVE_PER_BALLAST;
                 allocateBallast(ballastBytes);
             }
-        } catch (IOException e) {
+        } catch (IOException | UncheckedIOException e) {
             LOG.warn(
                     "a job that writes very fast can fill the disk, because {} can't be used: {}",
                     ballast,
                     e.toString());
+        }
+    }
+
+    /** A write that is under way would take the space of the ballast too. A command that is ending is not held, so it may have to be killed. */
+    private void makeRoom(boolean isCritical) throws IOException {
+        if (isCritical) {
+            commands.stream()
+                    .filter(CommandProcess::isEnding)
+                    .forEach(command -> command.end("the disk is full", Duration.ZERO));
+        }
+        if (Files.exists(ballast)) {
+            for (CommandProcess command : commands) {
+                if (!command.isStopped()) {
+                    return;
+                }
+            }
+            Files.delete(ballast);
         }
     }
 

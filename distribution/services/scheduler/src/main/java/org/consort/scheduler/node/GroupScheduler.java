@@ -63,6 +63,7 @@ final class GroupScheduler implements AutoCloseable {
                 new DiskWatch(attempts, store),
                 new CheckpointReplicator(group, table, store),
                 Executors.newCachedThreadPool(task -> Daemons.create(task, "consort-job-attempt")));
+        context.folders().deleteTemporaryFiles();
         runner = new JobRunner(context, capacity);
         api = new SchedulerApi(context, runner);
         resize(capacity);

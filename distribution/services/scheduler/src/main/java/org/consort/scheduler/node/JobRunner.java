@@ -713,7 +713,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private void reportStopped(VersionedJob running, JobSlot slot) {
         Job job = running.job();
         String why = "member " + name + " was stopped";
-        AttemptResult result = slot.result()
+        AttemptResult result = slot.outcomeSoFar()
                 .orElse(AttemptResult.of(
                         slot.hasBegun() ? AttemptResult.Cause.HAND_OVER : AttemptResult.Cause.DECLINED, why));
         Job next = after(running, result);

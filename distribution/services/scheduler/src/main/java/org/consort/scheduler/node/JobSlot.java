@@ -152,7 +152,8 @@ final class JobSlot {
             return ended;
         }
         Job.State next = ended.next(job, JobTable.now()).state();
-        remember(next.isFinal() ? ended.unsaved(files.whereResultIs("")) : ended);
+        remember(files.unsaved(ended, next.isFinal()));
+        context.folders().deleteTemporaryFiles(job);
         AttemptResult packed = next == Job.State.SUCCEEDED
                 ? ended
                 : files.packLastCheckpoint(ended, Blocking.join(process).wasGentle());
@@ -244,6 +245,11 @@ final class JobSlot {
     /** Empty until the attempt has ended. */
     Optional<AttemptResult> result() {
         return result.isDone() ? Optional.of(Blocking.join(result)) : Optional.empty();
+    }
+
+    /** The outcome as far as it is known, while the files may still be being saved. Empty until the command has ended. */
+    Optional<AttemptResult> outcomeSoFar() {
+        return result().or(() -> known);
     }
 
     Optional<JobOutput> output() {

@@ -230,6 +230,12 @@ public final class CommandProcess {
         }
     }
 
+    /** Whether all its processes are stopped. One that is in a long write stops only after that. */
+    public boolean isStopped() throws IOException {
+        ProcessTree tree = tree();
+        return tree.processes().isEmpty() || tree.isStopped();
+    }
+
     /** Returns whether the processes were told to continue. */
     private boolean update() {
         lock.lock();

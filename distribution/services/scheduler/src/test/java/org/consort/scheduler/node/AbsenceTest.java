@@ -207,6 +207,21 @@ class AbsenceTest {
     }
 
     @Test
+    void the_end_of_a_process_that_no_working_scheduler_has_seen_may_have_been_a_planned_stop() throws Exception {
+        Scheduler scheduler = open(Duration.ofHours(1));
+        get(scheduler.submit(JobSpec.shell(waitForGo()).id("long").attempts(2).at(JobTarget.member("a"))));
+        AWAIT.until("it runs", () -> Files.exists(folder.resolve("runs")));
+        List.of("b", "c").forEach(name -> schedulers.get(name).close());
+        consort.kill("a");
+        consort.awaitView("b", "c");
+
+        open("c", 0, Duration.ofMillis(100));
+
+        AWAIT.until("it is queued", () -> job("long").state() == QUEUED);
+        assertEquals(0, JobLifecycle.usedAttempts(job("long")));
+    }
+
+    @Test
     void nobody_waits_for_a_member_that_has_crashed() throws Exception {
         Scheduler scheduler = open(Duration.ofHours(1));
         get(scheduler.submit(JobSpec.shell(waitForGo()).id("long").at(JobTarget.member("a"))));

@@ -187,6 +187,23 @@ class CheckpointsTest {
     }
 
     @Test
+    void a_directory_that_cannot_be_saved_at_a_planned_stop_is_kept_without_its_temporary_files() throws Exception {
+        start("touch $TMPDIR/junk; trap 'ln -s /etc/hosts hosts; printf saved >restart.2; exit' TERM");
+        commit(1);
+
+        members.handOver(0, LIMIT);
+
+        awaitDetail("but is in " + directory + " on member a");
+        members.reopen(0, folder, slots(0));
+        Path witness = Files.createDirectory(folder.resolve("a/attempts-work/other." + token));
+        AWAIT.until("it has swept", () -> !Files.exists(witness));
+        assertTrue(Files.exists(directory.resolve("restart.2")));
+        assertFalse(Files.exists(directory.resolveSibling("scratch/tmp")));
+        assertResumes("step 1", "resumed from restart.1");
+        AWAIT.until("it is deleted", () -> !Files.exists(directory));
+    }
+
+    @Test
     void a_node_stays_while_another_one_that_stops_needs_it() throws Exception {
         start("trap 'touch " + folder + "/term; until [ -e " + folder
                 + "/go ]; do sleep 0.05; done; printf saved >restart.1; exit' TERM");
