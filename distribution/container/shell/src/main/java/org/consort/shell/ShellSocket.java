@@ -35,13 +35,19 @@ final class ShellSocket {
 
     private final CommandProcessor processor;
     private final NodeServices node;
+    private final Runnable whenCutOff;
     private final Path path;
     private final Path unready;
     private final ServerSocketChannel server;
     private final Set<SocketChannel> clients = ConcurrentHashMap.newKeySet();
 
-    /** Opens the socket. The commands are registered before the file appears, so a client that finds it can use them. */
-    ShellSocket(Path home, CommandProcessor processor, NodeServices node) throws IOException {
+    /**
+     * Opens the socket. The commands are registered before the file appears, so a client that finds it can use them.
+     *
+     * @param whenCutOff runs after each session that has outlasted the socket
+     */
+    ShellSocket(Path home, CommandProcessor processor, NodeServices node, Runnable whenCutOff) throws IOException {
+        this.whenCutOff = whenCutOff;
         this.processor = processor;
         this.node = node;
         this.path = shortest(home.resolve("run/shell.sock"));
@@ -103,6 +109,9 @@ final class ShellSocket {
                 () -> {
                     new ShellSession(client, processor, node).run();
                     clients.remove(client);
+                    if (!server.isOpen()) {
+                        whenCutOff.run();
+                    }
                 },
                 "consort-shell-session");
     }

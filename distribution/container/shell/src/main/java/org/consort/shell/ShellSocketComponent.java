@@ -2,10 +2,14 @@ package org.consort.shell;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.felix.service.command.CommandProcessor;
 import org.consort.commands.NodeServices;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
+import org.osgi.framework.wiring.FrameworkWiring;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -30,7 +34,23 @@ public final class ShellSocketComponent {
             @Reference NodeServices node)
             throws IOException {
         String home = context.getProperty("consort.home");
-        socket = home == null ? null : new ShellSocket(Path.of(home), processor, node);
+        Bundle self = context.getBundle();
+        FrameworkWiring framework =
+                context.getBundle(Constants.SYSTEM_BUNDLE_LOCATION).adapt(FrameworkWiring.class);
+        socket = home == null
+                ? null
+                : new ShellSocket(Path.of(home), processor, node, () -> refreshIfStale(self, framework));
+    }
+
+    /** If a command has updated a bundle that this one imports, the socket returns only after a refresh, which nobody could ask for now. */
+    private static void refreshIfStale(Bundle self, FrameworkWiring framework) {
+        List<Bundle> updated = framework.getRemovalPendingBundles().stream()
+                .filter(bundle ->
+                        framework.getDependencyClosure(List.of(bundle)).contains(self))
+                .toList();
+        if (!updated.isEmpty()) {
+            framework.refreshBundles(updated);
+        }
     }
 
     /** Closes the socket. */

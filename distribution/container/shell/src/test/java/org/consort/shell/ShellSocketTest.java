@@ -76,7 +76,7 @@ class ShellSocketTest {
     @Test
     void the_socket_is_seen_when_commands_are_known_and_not_before() throws Exception {
         Path file = home.resolve("run/shell.sock");
-        ShellSocket socket = new ShellSocket(home, fake(CommandProcessor.class), new NodeServices());
+        ShellSocket socket = new ShellSocket(home, fake(CommandProcessor.class), new NodeServices(), () -> {});
         assertTrue(looks.await(LIMIT_NANOS, TimeUnit.NANOSECONDS));
         assertFalse(Files.exists(file));
         commands.add("consort:status");
