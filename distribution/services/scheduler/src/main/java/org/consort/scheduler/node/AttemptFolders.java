@@ -123,6 +123,14 @@ record AttemptFolders(Path root) {
         }
     }
 
+    private static boolean isRecorded(AttemptResult end, JobTable table) {
+        return end.isSaved()
+                && (end.cause() == AttemptResult.Cause.FAULT
+                        || end.archives().stream()
+                                .allMatch(archive ->
+                                        table.attempts().author(archive).isPresent()));
+    }
+
     private boolean isNeeded(JobTable table, String self, String id, long token) throws IOException {
         if (table.revision() < token) {
             return true;
@@ -134,8 +142,8 @@ record AttemptFolders(Path root) {
                                 && open.state() != Job.State.CANCELLED
                                 && !JobLifecycle.isCancelled(open))
                         .isPresent()
-                && read(of(id, token)).filter(end -> !end.isSaved()).isPresent()) {
-            // It has the only copy of a last checkpoint.
+                && read(of(id, token)).filter(end -> !isRecorded(end, table)).isPresent()) {
+            // It has the only copy of a last checkpoint or result, even if a later attempt has begun without it.
             return true;
         }
         Job job = known.filter(found ->
