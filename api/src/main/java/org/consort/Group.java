@@ -251,6 +251,12 @@ public interface Group extends Messenger {
     CompletableFuture<Receipt> readPoint();
 
     /**
+     * How long ago this incarnation asked for the last {@linkplain #readPoint read point} that the group has confirmed; empty if there is none. It was
+     * a member then, or later, so this can be the basis of a lease. Unlike the future of a read point, it does not wait for the callback thread.
+     */
+    Optional<Duration> sinceConfirmed();
+
+    /**
      * Writes a backup of all models, for {@code consort restore}. It contains everything that the group had acknowledged before this call. The
      * group continues meanwhile. The backup is not encrypted, so give it only to operators.
      *

@@ -148,6 +148,9 @@ public interface Database {
      */
     Registration onRelease(LockHandle handle, Runnable listener);
 
+    /** Whether this member's replica shows a lock as held. It may lag behind the group. False if this node has no replica at the moment. */
+    boolean isHeld(LockHandle handle);
+
     /**
      * The number that is added to a log position to make a revision or a fencing token. It is 4,096 times the time in milliseconds at which the group was founded
      * or last forced. So both keep rising even if the group loses its state, unless the next founder's clock is behind by about the old group's

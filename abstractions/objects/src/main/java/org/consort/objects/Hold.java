@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
 final class Hold {
 
     private static final Logger LOG = LoggerFactory.getLogger(Hold.class);
+    private static final String RELEASED = "someone else has released it, or its member was excluded";
     private static final String LEAVING = "this node is leaving the group";
 
     private final Session session;
@@ -51,7 +52,7 @@ final class Hold {
         Registration delay = session.group().delayLeave(this::nodeLeaves);
         Registration released = session.database().onRelease(handle, () -> {
             check();
-            lose("someone else has released it, or its member was excluded");
+            lose(RELEASED);
         });
         session.add(this);
         var unused = releaseSent.thenRun(() -> {
@@ -91,6 +92,9 @@ final class Hold {
     void check() {
         if (!givenUp.isDone()) {
             session.whyExpired(member).ifPresent(this::lose);
+        }
+        if (!givenUp.isDone() && session.callbacksLag() && !session.database().isHeld(handle)) {
+            lose(RELEASED);
         }
     }
 

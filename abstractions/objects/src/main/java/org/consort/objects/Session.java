@@ -3,6 +3,7 @@ package org.consort.objects;
 import static java.util.Objects.requireNonNull;
 
 import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
@@ -285,6 +286,9 @@ final class Session {
     Optional<String> whyExpired(MemberId member) {
         // Read first: a later incarnation may confirm its own membership.
         long silentNanos = System.nanoTime() - confirmedNanos.get();
+        if (silentNanos >= leaseNanos) {
+            silentNanos = group.sinceConfirmed().map(Duration::toNanos).orElse(silentNanos);
+        }
         Group.State state = group.state();
         if (!group.self().equals(member) || state == Group.State.LEFT || state == Group.State.JOINING) {
             return Optional.of("this node is no longer the member " + member + " of the group: " + group.stateDetail());
@@ -293,7 +297,12 @@ final class Session {
                 ? Optional.empty()
                 : Optional.of("the group has not confirmed this node's membership for "
                         + TimeUnit.NANOSECONDS.toMillis(silentNanos)
-                        + " ms: the node was paused or cut off, or the group or its callback thread is blocked");
+                        + " ms: the node was paused or cut off, or the group is blocked");
+    }
+
+    /** Whether the callback thread may be a whole lease behind. */
+    boolean callbacksLag() {
+        return System.nanoTime() - confirmedNanos.get() >= leaseNanos;
     }
 
     /** Waits for a release, so that others find the thing free afterwards. If it takes longer than a lease, it continues in the background. */

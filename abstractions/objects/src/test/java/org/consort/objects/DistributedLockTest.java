@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
 import org.consort.ConsortException;
+import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
@@ -32,6 +33,7 @@ import org.consort.database.Key;
 import org.consort.database.Transaction;
 import org.consort.junit.ConsortExtension;
 import org.consort.spi.Blocking;
+import org.consort.testkit.transport.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -215,6 +217,33 @@ class DistributedLockTest {
                 assertThrows(RejectedException.class, () -> fenced.put("k", "late"))
                         .errorCode());
         isChecked.complete(null);
+    }
+
+    @Test
+    void a_blocked_listener_costs_no_lock_and_hides_no_release() {
+        DistributedLock held = lock("a");
+        held.lock();
+        Lease lease = held.lease();
+        Group group = consort.group("a");
+        CompletableFuture<Void> isChecked = new CompletableFuture<>();
+        group.listen(new GroupListener() {
+            @Override
+            public void onView(View view) {
+                isChecked.join();
+            }
+        });
+        try {
+            long untilNanos =
+                    System.nanoTime() + group.status().suspicionTimeout().toNanos();
+            Await.real(30_000).until("more than a lease has passed", () -> System.nanoTime() > untilNanos);
+            assertTrue(lease.isValid());
+
+            var unused = group.get(Database.class).unlock(lease.handle());
+
+            Await.real(30_000).until("it is lost", () -> !lease.isValid());
+        } finally {
+            isChecked.complete(null);
+        }
     }
 
     @Test

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Frame;
@@ -16,13 +17,20 @@ import org.consort.spi.transport.Channel;
 public final class GatedContext implements ProtocolContext {
 
     private final ProtocolContext context;
+    private final Consumer<Block> delivered;
     private boolean shut;
     private boolean out;
     private String why = "";
 
     /** Wraps a context. The wrapper starts open. */
     public GatedContext(ProtocolContext context) {
+        this(context, block -> {});
+    }
+
+    /** The same, and tells an observer of each block that it delivers. */
+    public GatedContext(ProtocolContext context, Consumer<Block> delivered) {
         this.context = context;
+        this.delivered = delivered;
     }
 
     /** True if nothing is delivered any more. */
@@ -71,6 +79,7 @@ public final class GatedContext implements ProtocolContext {
     @Override
     public void deliver(Block block, long firstIndex) {
         if (!shut) {
+            delivered.accept(block);
             context.deliver(block, firstIndex);
         }
     }

@@ -56,6 +56,14 @@ public interface Protocol {
     boolean accepts();
 
     /**
+     * How large the next block should be, from 1 to {@link Block#LIMIT_BYTES}. The entry that reaches this size is its last. On a slow link, small
+     * blocks keep all hops busy; see {@link SendWindow}.
+     */
+    default int blockBytes() {
+        return Block.LIMIT_BYTES;
+    }
+
+    /**
      * Orders another block of this member. Called only when {@link #accepts} is true. The protocol retains the slab for as long as it needs
      * it. Regardless of view changes, it must eventually deliver the block or return it from {@link #stop}. A best-effort block is
      * delivered at this member immediately, but {@link #stop} may still return it.

@@ -465,6 +465,11 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     }
 
     @Override
+    public Optional<Duration> sinceConfirmed() {
+        return Optional.ofNullable(local).flatMap(LocalMember::sinceConfirmed);
+    }
+
+    @Override
     public CompletableFuture<Receipt> backup(OutputStream out) {
         return backup(out, state -> Optional.of(state.snapshot()));
     }

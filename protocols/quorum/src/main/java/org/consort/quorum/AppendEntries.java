@@ -35,8 +35,8 @@ record AppendEntries(
         long[] terms,
         EntryContent[] contents) {
 
-    /** Heartbeats queue behind a frame, so it is not made much longer than one block. */
-    static final int FRAME_BYTES = Block.LIMIT_BYTES + 1024;
+    /** Heartbeats queue behind a frame, and its entries are acknowledged together. So a longer one has only one block. */
+    static final int FRAME_BYTES = 8 << 10;
 
     private static final long UNANSWERED_LIMIT_NANOS = 3_600_000_000_000L;
     private static final int ENTRIES_LIMIT = 1 << 12;
@@ -51,8 +51,8 @@ record AppendEntries(
             long nowNanos,
             long unansweredNanos) {}
 
-    /** Writes the next entries for a member, as many as fit. Returns how many. */
-    static int write(Frame frame, RaftLog log, Progress to, Marks marks) {
+    /** Writes the next entries for a member, as many as fit, up to a position. Returns how many. */
+    static int write(Frame frame, RaftLog log, Progress to, long last, Marks marks) {
         int receiver = log.ordinalOf(to.id());
         long before = to.next() - 1;
         frame.putLong(before).putLong(log.termAt(before));
@@ -63,7 +63,7 @@ record AppendEntries(
         frame.putInt(0);
         int header = frame.length();
         int count = 0;
-        while (before + count < log.last() && count < ENTRIES_LIMIT && to.hasRoom(frame.length() - header)) {
+        while (before + count < last && count < ENTRIES_LIMIT && to.hasRoom(frame.length() - header)) {
             LogEntry entry = log.at(before + count + 1);
             if (count > 0 && frame.length() + entry.bytes() + 2 * MessageKind.BLOCK_HEADER_BYTES > FRAME_BYTES) {
                 break;

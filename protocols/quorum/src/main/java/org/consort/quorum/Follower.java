@@ -18,6 +18,7 @@ final class Follower {
     private long acknowledged = -1;
     private long held;
     private long round;
+    private long leaderCommitted;
     private boolean answerDue;
     private boolean leaderIsStuck;
 
@@ -31,6 +32,11 @@ final class Follower {
     /** True if this log is known to match the leader's, as far as it goes. */
     boolean matchesLeader() {
         return matched >= 0;
+    }
+
+    /** True if it has all that the leader had committed when it sent its last frame. */
+    boolean hasCaughtUp() {
+        return matchesLeader() && matched >= leaderCommitted;
     }
 
     /** Follows the leader of a term. At first, nothing is known about its log. */
@@ -73,6 +79,7 @@ final class Follower {
      */
     void appendEntries(MemberId leader, AppendEntries frame) {
         leaderIsStuck = frame.stuck();
+        leaderCommitted = frame.committed();
         if (log.base().isUnknown()) {
             context.sender().hello(leader, delivery.view().number());
         } else if (log.reaches(frame.prevPosition(), frame.prevTerm())) {

@@ -367,13 +367,17 @@ final class Leader implements VotePredicate {
                 idleBeats >= IDLE_BEATS && seenEvents == events(),
                 nowNanos,
                 heartbeats.unansweredNanos(nowNanos));
+        long last = log.last();
+        for (Progress other : targets) {
+            last = Math.min(last, other.pace.limit(other, marks.committed(), nowNanos));
+        }
         for (Progress other : targets) {
             // A member that is no longer in the view may need entries that are not kept any more.
             if (other.next() <= log.base().position() && context.binding().isReplica(other.id())) {
                 other.refused(log.base().position());
             }
             boolean kept = other.next() > log.base().position();
-            while (kept && other.shouldSend(log.last(), marks.committed()) && send(other, marks)) {
+            while (kept && other.shouldSend(last, marks.committed()) && send(other, last, marks)) {
                 // as many frames as the windows allow
             }
         }
@@ -415,9 +419,9 @@ final class Leader implements VotePredicate {
                 && !context.status().isLeaving(other.id());
     }
 
-    private boolean send(Progress other, AppendEntries.Marks marks) {
+    private boolean send(Progress other, long last, AppendEntries.Marks marks) {
         Frame frame = context.sender().begin(MessageKind.APPEND);
-        int entries = AppendEntries.write(frame, log, other, marks);
+        int entries = AppendEntries.write(frame, log, other, last, marks);
         Channel.Offer offer = context.host().send(other.id(), frame);
         if (offer != Channel.Offer.ACCEPTED) {
             other.failed(offer == Channel.Offer.BUSY);

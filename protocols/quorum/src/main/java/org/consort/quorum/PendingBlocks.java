@@ -155,7 +155,8 @@ final class PendingBlocks {
             if (number <= sent) {
                 continue;
             }
-            if (frame.length() + MessageKind.BLOCK_HEADER_BYTES + block.length() > AppendEntries.FRAME_BYTES) {
+            if (count > 0
+                    && frame.length() + MessageKind.BLOCK_HEADER_BYTES + block.length() > AppendEntries.FRAME_BYTES) {
                 number--;
                 break;
             }

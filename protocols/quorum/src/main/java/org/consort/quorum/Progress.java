@@ -10,6 +10,8 @@ final class Progress {
     /** False while its first snapshot is not known to be on disk. It may then follow the log, but can't vote, lead or commit. */
     boolean hasLog;
 
+    final FollowerPace pace = new FollowerPace();
+
     private final MemberId id;
     private final int seat;
     private final int windowBytes;
@@ -56,6 +58,10 @@ final class Progress {
     /** The next position to send. */
     long next() {
         return next;
+    }
+
+    long inFlightBytes() {
+        return inFlightBytes;
     }
 
     long round() {

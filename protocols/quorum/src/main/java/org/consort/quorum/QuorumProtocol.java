@@ -14,6 +14,7 @@ import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.GatedContext;
 import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.protocol.SendWindow;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ final class QuorumProtocol implements DurableProtocol {
 
     private final QuorumSettings settings;
     private final MemberId self;
+    private final SendWindow window;
     private final GatedContext host;
     private final RecoveredState recovered = new RecoveredState();
     private @Nullable RaftMachine machine;
@@ -34,7 +36,8 @@ final class QuorumProtocol implements DurableProtocol {
     QuorumProtocol(QuorumSettings settings, MemberId self, ProtocolContext host) {
         this.settings = settings;
         this.self = self;
-        this.host = new GatedContext(host);
+        this.window = new SendWindow(settings.windowBytes());
+        this.host = new GatedContext(host, window::delivered);
     }
 
     @Override
@@ -88,12 +91,18 @@ final class QuorumProtocol implements DurableProtocol {
 
     @Override
     public boolean accepts() {
-        return machine != null && !host.isShut() && machine.accepts();
+        return machine != null && !host.isShut() && machine.accepts(window.bytes());
     }
 
     @Override
     public void submit(Block block) {
+        window.submitted(block);
         machine().pendingBlocks.submit(block);
+    }
+
+    @Override
+    public int blockBytes() {
+        return window.blockBytes();
     }
 
     @Override
@@ -190,6 +199,7 @@ final class QuorumProtocol implements DurableProtocol {
         if (machine != null && !host.isOut()) {
             machine.advance(nowNanos);
             machine.burstEnd(nowNanos);
+            window.update(machine.pendingBlocks.bytes(), 1, nowNanos);
         }
     }
 
@@ -220,7 +230,7 @@ final class QuorumProtocol implements DurableProtocol {
 
     @Override
     public Map<String, String> statistics() {
-        return machine == null ? Map.of() : machine.statistics();
+        return machine == null ? Map.of() : machine.statistics(window.bytes());
     }
 
     private RaftMachine machine() {

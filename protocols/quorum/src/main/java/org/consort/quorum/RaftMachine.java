@@ -134,10 +134,10 @@ final class RaftMachine {
         follower.begin(term.number());
     }
 
-    boolean accepts() {
+    boolean accepts(int windowBytes) {
         return !leaving
                 && !delivery.isFounding()
-                && pendingBlocks.bytes() < context.settings().windowBytes()
+                && pendingBlocks.bytes() < windowBytes
                 && log.bytes() < context.logLimitBytes()
                 && durable.waitingBytes() < context.logLimitBytes();
     }
@@ -181,8 +181,7 @@ final class RaftMachine {
 
     /** Whether this process stores the entries of the present term, so that the group would not have to wait for it. */
     private boolean isInStep() {
-        return durable.failureReason().isEmpty()
-                && (leader == null ? follower.matchesLeader() : leader.isEstablished());
+        return durable.failureReason().isEmpty() && (leader == null ? follower.hasCaughtUp() : leader.isEstablished());
     }
 
     void changeVoters(List<VoterId> expected, List<VoterId> wanted, long nowNanos) {
@@ -356,7 +355,7 @@ final class RaftMachine {
         return requestsLeave() ? Math.min(next, leaveDueNanos) : next;
     }
 
-    Map<String, String> statistics() {
+    Map<String, String> statistics(int windowBytes) {
         Map<String, String> all = new TreeMap<>();
         all.put("quorum.role", term.role().name().toLowerCase(java.util.Locale.ROOT));
         all.put("quorum.term", String.valueOf(term.untagged(term.number())));
@@ -367,7 +366,7 @@ final class RaftMachine {
         all.put("quorum.committed", String.valueOf(delivery.committed()));
         all.put("quorum.kept.bytes", String.valueOf(log.bytes()));
         all.put("quorum.window.used.bytes", String.valueOf(pendingBlocks.bytes()));
-        all.put("quorum.window.bytes", String.valueOf(context.settings().windowBytes()));
+        all.put("quorum.window.bytes", String.valueOf(windowBytes));
         all.put("quorum.resent.blocks", String.valueOf(leader == null ? 0 : leader.resent));
         return all;
     }

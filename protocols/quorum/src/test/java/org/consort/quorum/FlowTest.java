@@ -109,7 +109,7 @@ class FlowTest {
     }
 
     @Test
-    void a_large_window_goes_out_in_few_frames_without_waiting_for_answers() {
+    void small_blocks_share_frames_of_8_kib() {
         Cluster cluster = new Cluster(3, Map.of());
         long[] frames = new long[1];
         cluster.lose(sent -> {
@@ -119,6 +119,6 @@ class FlowTest {
         cluster.at("a").burst(200, 1_000);
         cluster.settle();
         assertEquals(200, cluster.at("c").delivered.size());
-        assertTrue(frames[0] <= 4, "frames to c: " + frames[0]);
+        assertTrue(frames[0] <= 200 / 7 + 2, "frames to c: " + frames[0]);
     }
 }

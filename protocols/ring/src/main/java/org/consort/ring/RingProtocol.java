@@ -15,6 +15,7 @@ import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.GatedContext;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.protocol.SendWindow;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.jspecify.annotations.Nullable;
 
@@ -29,12 +30,15 @@ final class RingProtocol implements Protocol {
 
     private static final String LEFT_OUT = "the other members continued without this member";
 
+    private static final long SLOWEST_BYTES_PER_SECOND = 1_000_000;
+
     private final RingSettings settings;
     private final MemberId self;
     private final GatedContext context;
     private final MemberStatus status = new MemberStatus();
     private final ReadIndex reads;
     private final BacklogLimit backlogLimit;
+    private final SendWindow window;
     private final PastRings past = new PastRings();
     private @Nullable RingView ring;
     private long bypasses;
@@ -43,7 +47,8 @@ final class RingProtocol implements Protocol {
     RingProtocol(RingSettings settings, MemberId self, ProtocolContext context) {
         this.settings = settings;
         this.self = self;
-        this.context = new GatedContext(context);
+        this.window = new SendWindow(settings.windowBytes());
+        this.context = new GatedContext(context, window::delivered);
         this.reads = new ReadIndex(this.context);
         this.backlogLimit = new BacklogLimit(settings, context::logBudgetBytes);
     }
@@ -61,11 +66,28 @@ final class RingProtocol implements Protocol {
 
     @Override
     public boolean accepts() {
-        return isRunning() && leaving == null && !context.isShut() && current().hasRoom();
+        return isRunning()
+                && leaving == null
+                && !context.isShut()
+                && current()
+                        .hasRoom(isTooSlow() ? Math.min(settings.windowBytes(), Block.LIMIT_BYTES) : window.bytes());
+    }
+
+    @Override
+    public int blockBytes() {
+        return isTooSlow() ? Block.LIMIT_BYTES : window.blockBytes();
+    }
+
+    /** A member on a very slow link would set the pace for all. A whole block makes it miss its response timeout, so the ring bypasses it. */
+    private boolean isTooSlow() {
+        return window.isSlowerThan(
+                        SLOWEST_BYTES_PER_SECOND, current().topology().length())
+                && current().mayBypass();
     }
 
     @Override
     public void submit(Block block) {
+        window.submitted(block);
         current().submit(block);
     }
 
@@ -191,6 +213,7 @@ final class RingProtocol implements Protocol {
         }
         if (isRunning() && leaving == null) {
             current().burstEnd(nowNanos);
+            window.update(current().log().ownBytes(), current().topology().laps(), nowNanos);
         }
     }
 
@@ -227,7 +250,7 @@ final class RingProtocol implements Protocol {
         Map<String, String> all = new TreeMap<>(ring.statistics());
         all.put("ring.bypasses", String.valueOf(bypasses));
         all.put("ring.backlog.bytes", String.valueOf(backlogLimit.bytes()));
-        all.put("ring.window.bytes", String.valueOf(settings.windowBytes()));
+        all.put("ring.window.bytes", String.valueOf(window.bytes()));
         return all;
     }
 

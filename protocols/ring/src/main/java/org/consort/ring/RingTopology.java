@@ -164,6 +164,11 @@ final class RingTopology {
         return self == last;
     }
 
+    /** How often this member's blocks, and then their numbers, go around the ring before it knows that all members hold them. */
+    int laps() {
+        return isSequencer() || isLast() ? 1 : 2;
+    }
+
     boolean successorIsSequencer() {
         return successor == sequencer;
     }

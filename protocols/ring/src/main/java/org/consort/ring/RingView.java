@@ -129,14 +129,17 @@ final class RingView {
         return log.everywhere() > 0 && overdue.allEnteredRing();
     }
 
+    boolean mayBypass() {
+        return bypass.isPossible() && !topology.hasBypassed();
+    }
+
     /** True if this member can take one more block of its own. */
-    boolean hasRoom() {
+    boolean hasRoom(int windowBytes) {
         if (!topology.hasBypassed()) {
-            return log.hasRoom(shared.settings().windowBytes());
+            return log.hasRoom(windowBytes);
         }
         long shareBytes = shared.limit().allowanceBytes() / topology.length();
-        return !topology.isSelfBypassed()
-                && log.hasRoom((int) Math.max(0, Math.min(shared.settings().windowBytes(), shareBytes)));
+        return !topology.isSelfBypassed() && log.hasRoom((int) Math.max(0, Math.min(windowBytes, shareBytes)));
     }
 
     /** Creates the next ring, as decided. */

@@ -2,7 +2,6 @@ package org.consort.ring;
 
 import java.util.Arrays;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.transport.Channel;
 
@@ -18,8 +17,8 @@ final class SuccessorSender {
     /** Sent instead of a session: the successor missed something, and wants to be asked again. */
     static final int LOST = -1;
 
-    /** No more blocks are added to a frame of this size. */
-    private static final int FRAME_BYTES = Block.LIMIT_BYTES;
+    /** No more blocks are added to a frame of this size. The successor forwards none of them before all have arrived. */
+    private static final int FRAME_BYTES = 8 << 10;
 
     private final ViewLog log;
     private final RingTopology ring;

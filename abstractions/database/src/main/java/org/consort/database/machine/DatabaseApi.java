@@ -175,6 +175,15 @@ final class DatabaseApi implements Database {
     }
 
     @Override
+    public boolean isHeld(LockHandle handle) {
+        try {
+            return state().locks().isHeld(handle);
+        } catch (NotExecutedException hasNoReplica) {
+            return false;
+        }
+    }
+
+    @Override
     public long tokenBase() {
         return state().locks().tokenBase();
     }

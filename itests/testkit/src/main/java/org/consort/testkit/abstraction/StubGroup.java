@@ -62,6 +62,11 @@ public final class StubGroup implements Group {
     }
 
     @Override
+    public Optional<Duration> sinceConfirmed() {
+        return Optional.of(Duration.ZERO);
+    }
+
+    @Override
     public String stateDetail() {
         return "";
     }

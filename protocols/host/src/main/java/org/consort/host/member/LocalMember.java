@@ -7,6 +7,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Force;
@@ -138,6 +139,11 @@ public final class LocalMember {
     /** Any thread. */
     public CompletableFuture<Outcome<Receipt>> readPoint() {
         return parts.reads.point();
+    }
+
+    /** Any thread. */
+    public Optional<Duration> sinceConfirmed() {
+        return parts.reads.sinceConfirmed();
     }
 
     /** Any thread. */

@@ -61,6 +61,8 @@ public final class Replicas {
         final long sinceNanos;
         LogAnnouncement last;
         long heardNanos;
+        long announcedNanos;
+        long frames;
         Refusal refusal = Refusal.NONE;
 
         /** For how long the group has been blocked since that node came. A pause of this process counts for little. */
@@ -149,6 +151,7 @@ public final class Replicas {
         Contact contact = contacts.computeIfAbsent(from, id -> new Contact(announcement, nowNanos));
         contact.last = announcement;
         contact.heardNanos = nowNanos;
+        contact.announcedNanos = nowNanos;
         check(contact);
         if (isDuplicate(contact, nowNanos)) {
             // Otherwise this process would cast the other one's vote as soon as some node loses sight of that.
@@ -167,6 +170,9 @@ public final class Replicas {
         inLaterEpoch.removeIf(peers::isGone);
         if (!state.isDurable() && contacts.isEmpty()) {
             return;
+        }
+        if (!context.isServing()) {
+            contacts.forEach((id, contact) -> keepWhileSending(id, contact, nowNanos));
         }
         contacts.entrySet()
                 .removeIf(each -> !state.isDurable()
@@ -460,5 +466,15 @@ public final class Replicas {
                 : Optional.of("this node can connect to " + String.join(", ", names)
                         + ", but they can't connect to it, and may be serving without it: check the firewall, and the"
                         + " address " + state.mainPath().address);
+    }
+
+    /** While this node catches up over a slow link, the announcements wait behind the entries. */
+    private void keepWhileSending(MemberId id, Contact contact, long nowNanos) {
+        long frames = peers.find(id).map(PeerSummary::receivedFrames).orElse(contact.frames);
+        if (frames != contact.frames && nowNanos - contact.announcedNanos < PATIENCE_FACTOR * suspicionNanos) {
+            contact.heardNanos = nowNanos;
+            peers.renewLease(id, nowNanos + 2 * suspicionNanos);
+        }
+        contact.frames = frames;
     }
 }

@@ -22,6 +22,7 @@ public record PeerSummary(
         boolean isAlive,
         long viewLine,
         long viewNumber,
+        long receivedFrames,
         Optional<CrashReport> crashReport) {
 
     static PeerSummary of(Peer peer) {
@@ -36,6 +37,7 @@ public record PeerSummary(
                 peer.isAlive(),
                 peer.viewLine(),
                 peer.viewNumber(),
+                peer.receivedFrames(),
                 Optional.ofNullable(peer.crashReport()));
     }
 }

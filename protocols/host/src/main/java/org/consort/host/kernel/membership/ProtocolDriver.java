@@ -161,11 +161,13 @@ public final class ProtocolDriver implements MembershipListener {
             return;
         }
 
+        int blockBytes = protocol.blockBytes();
+        submissions.blockBytes(blockBytes);
         for (Delivery level : LEVELS) {
             while (protocol.accepts()) {
                 // A joiner gets only the log, so other messages are not limited.
                 boolean isLogged = level == Delivery.ATOMIC;
-                int maxBytes = isLogged ? pacer.allowedBytes(now) : Block.LIMIT_BYTES;
+                int maxBytes = Math.min(blockBytes, isLogged ? pacer.allowedBytes(now) : Block.LIMIT_BYTES);
                 Optional<Block> block = maxBytes == 0 ? Optional.empty() : submissions.take(level, ordinal, maxBytes);
                 if (block.isEmpty()) {
                     break;

@@ -124,6 +124,19 @@ public final class GuardedProtocol implements DurableProtocol {
     }
 
     @Override
+    public int blockBytes() {
+        guard.enter(factory);
+        try {
+            return Math.max(1, protocol.blockBytes());
+        } catch (Exception | Error e) {
+            report(e);
+            throw e;
+        } finally {
+            guard.exit();
+        }
+    }
+
+    @Override
     public void submit(Block block) {
         guard.enter(factory);
         try {

@@ -1,12 +1,14 @@
 package org.consort.host.kernel.ordering;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -37,6 +39,11 @@ public final class LinearizableReads implements MembershipListener {
     /** Requests in flight: two, so that a read that arrives during one request need not wait for its answer. */
     private static final int REQUESTS_LIMIT = 2;
 
+    /** If answers take long, a further request follows after this time. Otherwise a lease could run out between two of them. */
+    private static final long PATIENCE_NANOS = 50_000_000L;
+
+    private static final int SLOW_REQUESTS_LIMIT = 16;
+
     private record PendingRead(Consumer<Outcome<Receipt>> then, long untilNanos) {}
 
     private final MemberContext context;
@@ -55,6 +62,8 @@ public final class LinearizableReads implements MembershipListener {
     private final Map<Long, List<PendingRead>> ordered = new LinkedHashMap<>();
     private final List<PendingRead> ready = new ArrayList<>();
     private long tokens;
+    private long askedNanos;
+    private volatile long confirmedNanos = Long.MIN_VALUE;
 
     public LinearizableReads(MemberContext context, GroupState state, Epochs epochs, SubmissionQueue submissions) {
         this.context = context;
@@ -138,7 +147,9 @@ public final class LinearizableReads implements MembershipListener {
         if (protocol == null || waiting.isEmpty() || state.excluded().isPresent() || state.isFenced(nowNanos)) {
             return;
         }
-        if (asked.size() + ordered.size() < REQUESTS_LIMIT) {
+        if (asked.size() + ordered.size()
+                < (nowNanos - askedNanos < PATIENCE_NANOS ? REQUESTS_LIMIT : SLOW_REQUESTS_LIMIT)) {
+            askedNanos = nowNanos;
             long token = ++tokens;
             List<PendingRead> all = new ArrayList<>(waiting);
             waiting.clear();
@@ -201,7 +212,14 @@ public final class LinearizableReads implements MembershipListener {
         Outcome<Receipt> upTo = new Outcome.Done<>(position, position);
         List<PendingRead> now = List.copyOf(ready);
         ready.clear();
+        confirmedNanos = Math.max(confirmedNanos, now.get(now.size() - 1).untilNanos() - timeoutNanos);
         now.forEach(ask -> answer(ask, upTo));
+    }
+
+    /** See {@link org.consort.Group#sinceConfirmed}. Any thread. */
+    public Optional<Duration> sinceConfirmed() {
+        long nanos = confirmedNanos;
+        return nanos == Long.MIN_VALUE ? Optional.empty() : Optional.of(Duration.ofNanos(context.now() - nanos));
     }
 
     /** Another epoch has begun: the machine of the last one no longer answers what it was asked. */

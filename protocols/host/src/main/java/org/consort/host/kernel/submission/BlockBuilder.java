@@ -22,6 +22,7 @@ final class BlockBuilder {
         int filled;
         int entries;
         boolean closed;
+        boolean isSpare;
 
         Segment(Slab slab) {
             this.slab = slab;
@@ -40,6 +41,7 @@ final class BlockBuilder {
 
     final Delivery level;
     final PendingOutcomes outcomes = new PendingOutcomes();
+    final QueueLimit limit = new QueueLimit();
     private final SlabPool pool;
     private final Deque<Segment> segments = new ArrayDeque<>();
     /** The slabs that still contain undelivered submissions, oldest first. */
@@ -48,6 +50,7 @@ final class BlockBuilder {
     private long nextSeq = 1;
     private long handedSeq;
     private long waitingEntries;
+    private long waitingBytes;
     private long lastToTake = Long.MAX_VALUE;
 
     BlockBuilder(Delivery level, SlabPool pool) {
@@ -55,18 +58,26 @@ final class BlockBuilder {
         this.pool = pool;
     }
 
-    /** Makes room for an entry; false if no slab is free. */
-    boolean reserve(int length) {
+    /**
+     * Makes room for an entry; false if no slab is free.
+     *
+     * @param mayUseSpare whether it may use the pool's last slab
+     */
+    boolean reserve(int length, boolean mayUseSpare) {
         Segment open = segments.peekLast();
+        if (!mayUseSpare && open != null && open.isSpare && pool.free() == 0) {
+            return false;
+        }
         if (open != null && !open.closed && SlabPool.SLAB_BYTES - open.filled >= length) {
             return true;
         }
-        SlabPool.Loan loan = pool.lend();
+        SlabPool.Loan loan = mayUseSpare || pool.free() > 1 ? pool.lend() : null;
         if (loan == null) {
             return false;
         }
         closeOpen();
         segments.addLast(new Segment(loan.slab));
+        segments.getLast().isSpare = mayUseSpare && pool.free() == 0;
         if (!lent.isEmpty()) {
             lent.getLast().lastSeq = nextSeq - 1;
         }
@@ -91,6 +102,7 @@ final class BlockBuilder {
         open.filled += Entries.HEADER + length;
         open.entries++;
         waitingEntries++;
+        waitingBytes += Entries.HEADER + length;
         return nextSeq++;
     }
 
@@ -101,6 +113,7 @@ final class BlockBuilder {
             Segment segment = new Segment(slab);
             segment.filled = slab.bytes().capacity();
             segment.entries = 1;
+            waitingBytes += segment.filled;
             segment.closed = true;
             Entries.seq(slab.bytes(), 0, nextSeq++);
             segments.addLast(segment);
@@ -147,6 +160,10 @@ final class BlockBuilder {
         return waitingEntries;
     }
 
+    long waitingBytes() {
+        return waitingBytes;
+    }
+
     /** The last sequence number that went to the protocol. */
     long handedSeq() {
         return handedSeq;
@@ -184,6 +201,7 @@ final class BlockBuilder {
         Block block = new Block(origin, level, entries, first.slab, first.taken, length);
         handedSeq += entries;
         waitingEntries -= entries;
+        waitingBytes -= length;
         first.taken += length;
         first.entries -= entries;
         if (first.closed && first.entries == 0) {
@@ -199,6 +217,7 @@ final class BlockBuilder {
         segments.clear();
         lent.clear();
         waitingEntries = 0;
+        waitingBytes = 0;
     }
 
     /** A block that was taken, and whether its slab is the taker's to release. */

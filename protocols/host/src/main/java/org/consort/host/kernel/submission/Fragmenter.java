@@ -11,7 +11,8 @@ final class Fragmenter {
     /** A payload above this travels in fragments. */
     static final int WHOLE_LIMIT_BYTES = Block.LIMIT_BYTES / 2;
 
-    private static final int PART_BYTES = Block.LIMIT_BYTES - Entries.HEADER - Entries.FRAGMENT_HEADER;
+    /** Heartbeats and small writes wait behind a fragment at each hop, for 26 ms at 20 Mbit/s. */
+    private static final int PART_BYTES = Block.LIMIT_BYTES / 4 - Entries.HEADER - Entries.FRAGMENT_HEADER;
 
     private Fragmenter() {}
 

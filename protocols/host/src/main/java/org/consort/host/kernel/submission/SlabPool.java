@@ -41,6 +41,11 @@ public final class SlabPool {
         }
     }
 
+    /** How many more slabs it would lend. */
+    int free() {
+        return limit - (int) (lentBytes() / SLAB_BYTES);
+    }
+
     /** How many bytes are lent and not settled. */
     long lentBytes() {
         lock.lock();

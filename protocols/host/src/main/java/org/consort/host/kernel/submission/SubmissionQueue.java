@@ -18,7 +18,7 @@ import org.consort.spi.protocol.Block;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes submissions from any thread, bounded in bytes, and hands them to the group's thread as blocks: everything that
+ * Takes submissions from any thread, bounded in bytes and {@linkplain QueueLimit by time}, and hands them to the group's thread as blocks: everything that
  * waits when that thread next runs goes out together.
  *
  * <p>A submission is copied only once, directly to the memory that it is sent from. This happens under one short lock,
@@ -30,6 +30,9 @@ public final class SubmissionQueue {
     /** Models rely on entries of this size, whatever the memory budget is. The largest state change of a service fits. */
     private static final long MODEL_ENTRY_BYTES = 22 << 20;
 
+    private static final int BURST_BLOCKS = 128;
+    private static final String TIME_LIMIT = "the limit of the queue for its present rate";
+
     private final ReentrantLock lock = new ReentrantLock();
     private final SlabPool pool;
     private final BlockBuilder[] levels = new BlockBuilder[Delivery.values().length];
@@ -40,6 +43,7 @@ public final class SubmissionQueue {
     private boolean acceptsTallies;
     private boolean woken;
     private volatile boolean hasWaiting;
+    private volatile int blockBytes = Block.LIMIT_BYTES;
     private long largeBytes;
     private long busy;
     private @Nullable Slab takenLast;
@@ -137,11 +141,19 @@ public final class SubmissionQueue {
                 return refusal;
             }
             BlockBuilder builder = levels[level.ordinal()];
-            if (!builder.reserve(Entries.HEADER + payload.remaining())) {
+            int length = Entries.HEADER + payload.remaining();
+            boolean isMessage = future.kind() == Entries.MESSAGE;
+            if (isMessage && isOverLimit(builder, future, target, length)) {
+                return busy(TIME_LIMIT);
+            } else if (!builder.reserve(length, future instanceof Submission.OfOutcome)) {
                 return busy("inbox.limit.bytes");
             }
             long now = builder.beginsBlock() ? clock.getAsLong() : 0;
-            builder.outcomes.add(builder.append(future.kind(), target, payload), future, now);
+            long seq = builder.append(future.kind(), target, payload);
+            builder.outcomes.add(seq, future, now);
+            if (isMessage) {
+                builder.limit.added(seq, target, length);
+            }
             wakeNow = wakeOnce();
         } finally {
             lock.unlock();
@@ -155,7 +167,7 @@ public final class SubmissionQueue {
     private Outcome.@Nullable Failure<?> addLarge(
             Submission<?> future, int target, ByteBuffer payload, Delivery level) {
         int length = payload.remaining();
-        Outcome.Failure<?> failure = reserveLarge(length, future instanceof Submission.OfOutcome);
+        Outcome.Failure<?> failure = reserveLarge(future, level, target, length);
         if (failure != null) {
             return failure;
         }
@@ -172,7 +184,9 @@ public final class SubmissionQueue {
                 return refusal;
             }
             BlockBuilder builder = levels[level.ordinal()];
-            builder.outcomes.add(builder.appendWhole(slabs), own, clock.getAsLong());
+            long seq = builder.appendWhole(slabs);
+            builder.outcomes.add(seq, own, clock.getAsLong());
+            builder.limit.added(seq, target, length);
             wakeNow = wakeOnce();
         } finally {
             lock.unlock();
@@ -183,7 +197,8 @@ public final class SubmissionQueue {
         return null;
     }
 
-    private Outcome.@Nullable Failure<?> reserveLarge(int length, boolean isOfModel) {
+    private Outcome.@Nullable Failure<?> reserveLarge(Submission<?> future, Delivery level, int target, int length) {
+        boolean isOfModel = future instanceof Submission.OfOutcome;
         lock.lock();
         try {
             if (refusal != null) {
@@ -196,13 +211,28 @@ public final class SubmissionQueue {
                         "the message has " + length + " bytes, but the memory budget of the smallest member allows "
                                 + affordable + ": split it, or give the members larger heaps");
             }
-            if (largeBytes > 0 && largeBytes + length > Math.min(largeLimitBytes, largeBudget.getAsLong())) {
+            if (isOverLimit(levels[level.ordinal()], future, target, length)) {
+                return busy(TIME_LIMIT);
+            } else if (largeBytes > 0 && largeBytes + length > Math.min(largeLimitBytes, largeBudget.getAsLong())) {
                 return busy("the limit for all large messages together");
             }
             largeBytes += length;
             return null;
         } finally {
             lock.unlock();
+        }
+    }
+
+    /** The protocol's blocks grow with the rate, so they tell roughly how large a burst of messages may be. */
+    private boolean isOverLimit(BlockBuilder builder, Submission<?> future, int target, int length) {
+        boolean isPastBurst = builder.waitingBytes() > (long) BURST_BLOCKS * blockBytes;
+        return builder.limit.refuses(target, length, future instanceof Submission.OfOutcome, isPastBurst);
+    }
+
+    /** Sets the size of the blocks that the protocol wants now. */
+    public void blockBytes(int bytes) {
+        if (bytes != blockBytes) {
+            blockBytes = bytes;
         }
     }
 
@@ -253,15 +283,17 @@ public final class SubmissionQueue {
         settle();
         lock.lock();
         try {
-            if (levels[level.ordinal()].isHeld()) {
+            BlockBuilder builder = levels[level.ordinal()];
+            if (builder.isHeld()) {
                 return Optional.empty();
             }
             woken = false;
-            BlockBuilder.Taken taken = levels[level.ordinal()].take(origin, maxBytes);
+            BlockBuilder.Taken taken = builder.take(origin, maxBytes);
             Block block = taken.block();
             if (block == null) {
                 return Optional.empty();
             }
+            builder.limit.taken(builder.handedSeq(), block.length(), builder.waitingBytes(), clock.getAsLong());
             hasWaiting = countWaiting() > 0;
             takenLast = taken.last() ? block.slab() : null;
             return Optional.of(block);

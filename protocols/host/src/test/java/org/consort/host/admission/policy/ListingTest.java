@@ -3,8 +3,8 @@ package org.consort.host.admission.policy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.consort.MemberId;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +16,11 @@ class ListingTest {
         Listing listing = new Listing(15 * SECOND);
         for (long now = 0; now <= 30 * SECOND; now += SECOND) {
             listing.confirmBy(Map.of("d:1", now), now);
-            listing.found(List.of("survivor:1", "d:1", "e:1"), now, now);
+            listing.found(
+                    Stream.concat(Stream.of("survivor:1"), answering.keySet().stream())
+                            .toList(),
+                    now,
+                    now);
             listing.answering(answering, now);
         }
         return listing.doubtOfFounder(2, 30 * SECOND);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -170,7 +171,24 @@ class SubmissionQueueTest {
             entries.add(next.get().entries());
             next = submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES);
         }
-        assertEquals(List.of(1, 1, 1, 1, 1), entries);
+        assertEquals(Collections.nCopies(12, 1), entries);
+    }
+
+    @Test
+    void messages_leave_room_for_the_models() {
+        ByteBuffer payload = ByteBuffer.allocate(30_000);
+        while (!submissions
+                .submitMessage(Entries.MESSAGE_TARGET, payload, Delivery.ATOMIC)
+                .isDone()) {
+            // until it is refused
+        }
+
+        for (int i = 0; i < 5; i++) {
+            assertFalse(submit(30_000).isDone());
+            assertTrue(submissions
+                    .submitMessage(Entries.MESSAGE_TARGET, payload, Delivery.ATOMIC)
+                    .isDone());
+        }
     }
 
     @Test

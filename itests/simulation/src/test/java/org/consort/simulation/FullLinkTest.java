@@ -1,0 +1,223 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.consort.Delivery;
+import org.consort.Group;
+import org.consort.GroupSettings;
+import org.consort.database.Database;
+import org.consort.database.Key;
+import org.consort.database.machine.DatabaseFactory;
+import org.consort.quorum.QuorumFactory;
+import org.consort.ring.RingFactory;
+import org.consort.testkit.sim.SimMachine;
+import org.consort.testkit.sim.SimSite;
+import org.consort.testkit.sim.VirtualClock;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Members send as much as their links allow, and nothing fails. Each also asks for read points, as a holder of a lock does, and makes small writes. */
+class FullLinkTest {
+
+    private static final long MILLI = VirtualClock.MILLI;
+    private static final long MBIT = 125_000;
+    private static final int OUTSTANDING_BYTES = 8 << 20;
+
+    /** Two thirds of a lock's lease. */
+    private static final long CONFIRMATION_MILLIS = 1000;
+
+    @AutoClose
+    private final SimSite site =
+            new SimSite(1, List.of(new RingFactory(), new QuorumFactory()), List.of(new DatabaseFactory()));
+
+    private final List<User> users = new ArrayList<>();
+
+    @ParameterizedTest
+    @CsvSource({
+        // protocol, members, senders, Mbit/s, message size, level, seconds, share of the limit, ms for a small write
+        "ring,   3, 3,   20,   32000, ATOMIC,      60, 0.85,  400",
+        "ring,   3, 3,  100,   32000, ATOMIC,       5, 0.9,   100",
+        "ring,   3, 3, 1000,   32000, ATOMIC,       1, 0.8,   100",
+        "ring,   3, 3,   50,    8000, BEST_EFFORT,  5, 0.9,   150",
+        "ring,   3, 3,   20, 1000000, ATOMIC,      20, 0.8,  2000",
+        "ring,   5, 1,  100,   32000, ATOMIC,       5, 0.85,  100",
+        "ring,   5, 1,   20,   32000, ATOMIC,       5, 0.85,  300",
+        "ring,   5, 5,   20,   32000, ATOMIC,      10, 0.85,  700",
+        "quorum, 3, 3,   20,   32000, ATOMIC,      60, 0.9,   400",
+        "quorum, 3, 3,  100,   32000, ATOMIC,       5, 0.9,   100",
+        "quorum, 3, 3, 1000,   32000, ATOMIC,       1, 0.9,   100",
+        "quorum, 3, 2,   50,    8000, RELIABLE,     5, 0.9,   150",
+        "quorum, 3, 3,   20, 1000000, ATOMIC,      20, 0.8,  2500",
+        "quorum, 5, 5,   20,   32000, ATOMIC,      10, 0.9,  1500"
+    })
+    void load_alone_costs_no_lock_no_leader_and_no_member(
+            String protocol,
+            int members,
+            int senders,
+            int mbits,
+            int size,
+            Delivery level,
+            int seconds,
+            double share,
+            long writeMillis) {
+        start(protocol, members);
+        users.forEach(user -> site.limitUplink(user.machine, mbits * MBIT));
+        String before = leadersAndViews();
+        List<User> sending = users.subList(members - senders, members);
+        sending.forEach(user -> user.saturate(size, level));
+
+        // A first burst of 1 MB is accepted, since nothing is known about the rate yet.
+        pass(Math.max(500, 8000L * members * senders / mbits));
+        users.forEach(User::forgetBurst);
+        pass(seconds * 1000L);
+
+        double rate = users.stream().mapToLong(user -> user.sentBytes).sum() / (double) seconds;
+        String seen =
+                protocol + " " + mbits + ": " + rate / limit(protocol, sending, mbits * MBIT, seconds) + " " + users;
+        assertEquals(before, leadersAndViews(), seen);
+        assertTrue(rate >= share * limit(protocol, sending, mbits * MBIT, seconds), seen);
+        for (User user : users) {
+            assertTrue(
+                    user.longestSilenceMillis <= CONFIRMATION_MILLIS && user.medianWriteMillis() <= writeMillis, seen);
+        }
+        sending.forEach(user -> assertTrue(user.sentBytes >= rate * seconds / senders / 2, seen));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ring, up", "quorum, up", "quorum, down"})
+    void a_member_on_a_slow_link_does_not_hold_the_others_back(String protocol, String direction) {
+        start(protocol, 3);
+        users.forEach(user -> site.limitUplink(user.machine, 100 * MBIT));
+        if (direction.equals("up")) {
+            site.limitUplink(users.get(2).machine, 2 * MBIT);
+        } else {
+            site.limitDownlinks(users.get(2).machine, 2 * MBIT);
+        }
+        users.subList(0, 2).forEach(user -> user.saturate(32_000, Delivery.ATOMIC));
+
+        pass(protocol.equals("ring") ? 5000 : 0);
+        users.forEach(User::forgetBurst);
+        // Later, the leader's log would be full.
+        pass(5000);
+
+        long bytes = users.get(0).sentBytes + users.get(1).sentBytes;
+        assertTrue(bytes / 5 > 10 * 2 * MBIT, users::toString);
+    }
+
+    /** In a ring, a block crosses all links but one. A leader sends it to all members but its origin. */
+    private double limit(String protocol, List<User> sending, double link, int seconds) {
+        int members = users.size();
+        if (protocol.equals("ring")) {
+            return sending.size() == members ? link * members / (members - 1) : link;
+        }
+        double leaderShare = (double) users.get(0).sentBytes
+                / users.stream().mapToLong(user -> user.sentBytes).sum();
+        return link / (members - 2 + leaderShare);
+    }
+
+    private void start(String protocol, int members) {
+        List<SimMachine> machines =
+                IntStream.range(0, members).mapToObj(i -> site.machine("m" + i)).toList();
+        GroupSettings settings = GroupSettings.named("bulk")
+                .protocol(protocol)
+                .seeds(machines.get(0).address());
+        for (SimMachine machine : machines) {
+            machine.start(settings);
+            pass(3000);
+            users.add(new User(machine, machine.group().orElseThrow()));
+        }
+        machines.get(0).execute(() -> {
+            var unused = users.get(0).group.get(Database.class).create("small");
+        });
+        pass(100);
+        users.forEach(user -> user.machine.execute(user::confirm));
+        users.forEach(user -> user.machine.execute(user::write));
+        pass(1500);
+    }
+
+    private String leadersAndViews() {
+        return users.stream()
+                .map(user -> user.group.view().number() + " "
+                        + user.group.statistics().get("quorum.term") + " "
+                        + user.group.statistics().get("ring.bypasses"))
+                .toList()
+                .toString();
+    }
+
+    private void pass(long millis) {
+        site.clock().runUntil(site.clock().nowNanos() + millis * MILLI);
+    }
+
+    private final class User {
+        final SimMachine machine;
+        final Group group;
+        final List<Long> writeMillis = new ArrayList<>();
+        long sentBytes;
+        long longestSilenceMillis;
+
+        User(SimMachine machine, Group group) {
+            this.machine = machine;
+            this.group = group;
+        }
+
+        void saturate(int size, Delivery level) {
+            ByteBuffer payload = ByteBuffer.allocate(size);
+            machine.execute(() ->
+                    IntStream.range(0, Math.min(256, OUTSTANDING_BYTES / size)).forEach(i -> send(payload, level)));
+        }
+
+        private void send(ByteBuffer payload, Delivery level) {
+            var unused = group.submit(payload, level).whenComplete((receipt, refusal) -> {
+                sentBytes += refusal == null ? payload.remaining() : 0;
+                later(refusal == null ? 0 : 100, () -> send(payload, level));
+            });
+        }
+
+        void confirm() {
+            var unused = group.readPoint();
+            group.sinceConfirmed()
+                    .ifPresent(time -> longestSilenceMillis = Math.max(longestSilenceMillis, time.toMillis()));
+            later(100, this::confirm);
+        }
+
+        void write() {
+            long beganNanos = site.clock().nowNanos();
+            var unused = group.get(Database.class)
+                    .put("small", Key.of(machine.name()), new byte[8])
+                    .whenComplete((revision, refusal) -> {
+                        writeMillis.add(
+                                refusal == null ? (site.clock().nowNanos() - beganNanos) / MILLI : Long.MAX_VALUE);
+                        later(50, this::write);
+                    });
+        }
+
+        private void later(long millis, Runnable task) {
+            site.clock().after(millis * MILLI, () -> machine.execute(task));
+        }
+
+        void forgetBurst() {
+            sentBytes = 0;
+            writeMillis.clear();
+        }
+
+        long medianWriteMillis() {
+            return writeMillis.stream()
+                    .sorted()
+                    .skip(writeMillis.size() / 2)
+                    .findFirst()
+                    .orElse(Long.MAX_VALUE);
+        }
+
+        @Override
+        public String toString() {
+            return sentBytes / 1000 + " KB sent, unconfirmed for " + longestSilenceMillis + " ms, writes take "
+                    + medianWriteMillis() + " ms";
+        }
+    }
+}
