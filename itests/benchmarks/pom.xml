@@ -17,6 +17,7 @@
     <jgroups.version>5.5.7.Final</jgroups.version>
     <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
     <zookeeper.version>3.9.6</zookeeper.version>
+    <hazelcast.version>5.3.8</hazelcast.version>
     <grpc.version>1.85.1</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
     <jmh.version>1.36</jmh.version>
@@ -82,6 +83,11 @@
       <artifactId>netty-transport-native-epoll</artifactId>
       <classifier>linux-x86_64</classifier>
       <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.hazelcast</groupId>
+      <artifactId>hazelcast</artifactId>
+      <version>${hazelcast.version}</version>
     </dependency>
     <dependency>
       <groupId>org.jgroups</groupId>

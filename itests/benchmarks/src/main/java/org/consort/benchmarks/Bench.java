@@ -9,7 +9,7 @@ import java.util.List;
 public final class Bench {
 
     private static final String USAGE = """
-            PEER WORK SIZE [N] [k=v...]     one run; PEER: consort consort-quorum consort-ratis consort-api ring jgroups-tcp jgroups-tcp-seq2 jgroups-raft ratis aeron zookeeper
+            PEER WORK SIZE [N] [k=v...]     one run; PEER: consort consort-quorum consort-ratis consort-api ring jgroups-tcp jgroups-tcp-seq2 jgroups-raft ratis aeron zookeeper etcd hazelcast
                                             WORK: all one lat fail pause cut switch put cas lock read
             raw WORK SIZE [k=v...]          WORK: tcp-rtt netty-rtt aeron-rtt tcp-stream netty-stream
             http WORK [k=v...]              WORK: submit put get mixed

@@ -22,6 +22,8 @@ final class BenchmarkMember {
     /** Deliveries of the measured window that were in flight at its end are counted by then. */
     private static final Duration AFTER_WINDOW = Duration.ofMillis(300);
 
+    private static final Duration WRITE_PAUSE = Duration.ofMillis(50);
+
     private final RunPlan plan;
     private final PrintStream out;
     private final SendWindow window;
@@ -114,11 +116,27 @@ final class BenchmarkMember {
         if (plan.memoryNanos() > 0) {
             memory.watch(from, until, plan.memoryNanos());
         }
+        Histogram writes = Latencies.histogram();
+        if (plan.linkMbits() > 0) {
+            adapter.smallWrite().ifPresent(write -> time(write, writes, until));
+        }
         Await.sleepUntil(until);
         meter.latencies().measure(false);
         Count after = count();
         Await.sleepUntil(until + AFTER_WINDOW.toNanos());
-        out.println("RESULT " + result(before, after).addAll(memory.line()));
+        ResultLine line = result(before, after).addAll(memory.line());
+        out.println("RESULT "
+                + (writes.getTotalCount() == 0
+                        ? line
+                        : line.add("write_ms", writes.getValueAtPercentile(50) / 1e6, 1)));
+    }
+
+    private static void time(Runnable write, Histogram times, long untilNanos) {
+        for (long beganNanos = System.nanoTime(); beganNanos < untilNanos; beganNanos = System.nanoTime()) {
+            write.run();
+            times.recordValue(System.nanoTime() - beganNanos);
+            Await.sleepUntil(Math.min(untilNanos, System.nanoTime() + WRITE_PAUSE.toNanos()));
+        }
     }
 
     private void switches(int times, long restMillis) {

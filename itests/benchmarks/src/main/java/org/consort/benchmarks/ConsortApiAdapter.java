@@ -3,8 +3,11 @@ package org.consort.benchmarks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -14,6 +17,9 @@ import org.consort.Node;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.Receipt;
+import org.consort.objects.DistributedCounter;
+import org.consort.objects.DistributedLock;
+import org.consort.objects.DistributedMap;
 
 /**
  * Consort as an application without a model uses it: submits to the group, and listens on the thread for callbacks. With
@@ -42,6 +48,21 @@ final class ConsortApiAdapter implements ProductAdapter {
                 && Outcome.of(receipt).join() instanceof Outcome.NotExecuted<?> rejected) {
             throw new IllegalStateException(rejected.detail());
         }
+    }
+
+    @Override
+    public Optional<ReplicatedMap> map() {
+        Map<Integer, Lock> locks = new ConcurrentHashMap<>();
+        return Optional.of(new BlockingMap(DistributedMap.of(group, "bench", Integer.class, byte[].class), key -> {
+            Lock lock = locks.computeIfAbsent(key, first -> DistributedLock.of(group, "lock-" + key));
+            lock.lock();
+            lock.unlock();
+        }));
+    }
+
+    @Override
+    public Optional<Runnable> smallWrite() {
+        return Optional.of(DistributedCounter.of(group, "small")::incrementAndGet);
     }
 
     @Override

@@ -94,11 +94,14 @@ final class GroupRun {
                         "member_max_s",
                         results.stream().mapToDouble(r -> r.number("all")).max().orElse(0),
                         0);
+        if (plan.linkMbits() > 0) {
+            line.add("link_pct", 100 * rate * plan.size() / plan.limitBytesPerSecond(), 1);
+        }
         for (int i = 0; i < results.size() && plan.memoryNanos() > 0; i++) {
             line.add("live_mb_" + i, results.get(i).text("live_mb"))
                     .add("rss_mb_" + i, results.get(i).text("rss_mb"));
         }
-        for (String key : List.of("alloc_b_op", "elections", "view_changes", "bypasses")) {
+        for (String key : List.of("write_ms", "alloc_b_op", "elections", "view_changes", "bypasses")) {
             results.stream()
                     .filter(result -> result.has(key))
                     .mapToDouble(result -> result.number(key))

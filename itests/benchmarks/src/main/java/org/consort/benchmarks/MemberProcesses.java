@@ -47,7 +47,9 @@ final class MemberProcesses implements AutoCloseable {
                                 Duration.ofMillis(plan.options().number("delay", 0)),
                                 Double.parseDouble(plan.options().text("loss", "0")));
             }
-
+            for (int host = 1; host <= plan.members() && plan.linkMbits() > 0; host++) {
+                processes.network().limitUplink(host, plan.linkMbits());
+            }
             int basePort = RunFolders.freePorts(plan.members());
             for (int i = 0; i < plan.members(); i++) {
                 processes.members.start(processes.member(plan, i, basePort));

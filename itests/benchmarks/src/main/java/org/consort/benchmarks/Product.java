@@ -24,6 +24,7 @@ enum Product {
     RATIS("ratis", RatisAdapter::new, true, Set.of()),
     AERON("aeron", AeronAdapter::new, true, AeronAdapter.OPTIONS),
     ZOOKEEPER("zookeeper", ZooKeeperAdapter::new, true, ZooKeeperAdapter.OPTIONS),
+    HAZELCAST("hazelcast", (location, sink) -> new HazelcastAdapter(location), true, HazelcastAdapter.OPTIONS),
     ETCD("etcd", (location, sink) -> new EtcdAdapter(location), true, Set.of());
 
     private static final int BIG_MESSAGE = 16 * 1024;
@@ -67,7 +68,7 @@ enum Product {
 
     /** False if it has a map and nothing else. */
     boolean hasMessages() {
-        return this != ZOOKEEPER && this != ETCD;
+        return this != ZOOKEEPER && this != ETCD && this != HAZELCAST;
     }
 
     /** Consort's settings are passed through unchanged, because it validates them itself. */

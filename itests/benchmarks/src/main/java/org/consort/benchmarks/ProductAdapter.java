@@ -37,6 +37,11 @@ interface ProductAdapter extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** A small write to a replicated object, which waits for its outcome, if the product has one besides its messages. */
+    default Optional<Runnable> smallWrite() {
+        return Optional.empty();
+    }
+
     /**
      * Changes the protocol of the running group, and waits until this member uses it.
      *

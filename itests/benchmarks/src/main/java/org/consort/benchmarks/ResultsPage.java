@@ -33,6 +33,7 @@ final class ResultsPage {
             Map.entry("aeron", "Aeron Cluster"),
             Map.entry("jgroups", "JGroups"),
             Map.entry("consort-etcd", "Consort, etcd front end"),
+            Map.entry("hazelcast", "Hazelcast"),
             Map.entry("zookeeper", "ZooKeeper"),
             Map.entry("raw", "Netty alone, round trip"));
 
@@ -40,21 +41,30 @@ final class ResultsPage {
             # Performance
 
             These results are for three members that run as processes on one machine, %s.
-            %s
-            Within a batch, the products ran alternately. Each bar shows the median of the runs, and its line shows the
-            range. The option `warm` is the warm-up in milliseconds. `itests/benchmarks/run page` generates this page from
-            [performance.txt](performance.txt). To run the benchmarks yourself, see [Benchmarks](../internals/benchmarks.md).
+            They are from one batch, in which the products ran alternately. The option `warm` is the warm-up in milliseconds.
+            `itests/benchmarks/run page` generates this page from [performance.txt](performance.txt). To run the benchmarks
+            yourself, see [Benchmarks](../internals/benchmarks.md).
+            """;
 
-            ![Medians by product](performance.svg)
+    private static final String LINKS = """
+
+            Between machines, the link is usually the limit. In the first tables, `tc tbf` limits what each member can send, and each sender tries
+            to keep 8 MB outstanding. Without multicast, no protocol can deliver more than n/(n − 1) times the link's rate, or
+            the link's rate if there is one sender. That limit includes the headers of TCP and IP, so about 96 % is the most that can be reached.
+            The *small write* increments a counter meanwhile.
+            """;
+
+    private static final String SUMMARY = """
 
             ## Summary
-
+            %s
             The table compares Consort's best median with the best median of any other product. A factor above 1 means
-            that Consort is better. Rows marked *in the host* count deliveries where the log is applied. Models run there,
-            but applications don't, so the table uses such a row only if the public API was not measured.
+            that Consort is better. Unless the links are limited or delayed, the members talk over the loopback, where the processors are the limit.
 
             | | Consort | best other product | factor |
             |---|---|---|---|
+            %s
+            ![Medians by product](performance.svg)
             """;
 
     private static final String HEADLINE = """
@@ -72,12 +82,9 @@ final class ResultsPage {
               that delivers it. JGroups' sequencers do not guarantee this, which saves them a round trip.
             - **Storage.** Unless noted, all data is in memory or in an in-memory file system. jgroups-raft writes its log
               there without fsync, and Aeron Cluster keeps its archive there.
-            - **Ratis** writes its log there too. Over gRPC, each message is one request of its asynchronous client, and one
-              entry. As a [module of Consort](../guide/existing-engines.md), it gets a block of many messages in each entry.
-              Ratis has many threads for two cores, and we have not tuned it, so these rows don't show its peak.
-            - **The bare ring** forwards bytes without ordering them. It is the upper bound for any ring protocol.
-            - **Batches.** The machine's speed varied by up to a factor of two between batches. See
-              [the ratios within one batch](../internals/benchmarks.md#throughput).
+            - **Hazelcast** keeps each entry on two of the three members, and does not order writes to different keys. Its locks are those of `IMap`,
+              which have no fencing tokens. Consort keeps everything on all members.
+            - **Batches.** The machine's speed varies by up to a factor of two between batches, and by a fifth between runs.
             - **Idle nodes** ran with the JVM's defaults. Their figures include Consort's crash reporter, a second JVM. Resident
               memory counts the JDK's files once for each JVM, although they are shared; private memory leaves them out.
             - **JVMs.** With three members under load, each had 1 GiB of pre-touched heap and used G1. Otherwise the products ran with their defaults,
@@ -103,7 +110,6 @@ final class ResultsPage {
             All members send 1 KiB. Then the group rests, its leader gets SIGSTOP, and one member sends a message. All members
             [share the same cores](../internals/benchmarks.md#large-groups), so twice the members can at best order half the messages.
             JGroups waits 40 s for a member that hangs, so its wait is not shown. These JVMs had 2 to 6 GiB of heap, and limited inlining.
-            64 members overload two cores, and their longer suspicion timeout raises the response timeout to 1.5 s.
             With simulated machines and the defaults, the wait is [at most 400 ms](guarantees.md#when-a-member-hangs) at every size.
 
             ![Throughput and failover time by the size of the group](performance-scale.svg)
@@ -153,6 +159,10 @@ final class ResultsPage {
         LOSSY,
         /** The same at a fixed rate. */
         LOSSY_PACED,
+        /** Over links of 100 Mbit/s. */
+        LINK,
+        /** Over links of another rate. */
+        OTHER_LINK,
         /** Nobody uses the nodes. */
         IDLE,
         /** A member falls silent, in a group of any size. */
@@ -164,6 +174,9 @@ final class ResultsPage {
             }
             if (run.text("work").startsWith("idle")) {
                 return IDLE;
+            }
+            if (run.has("link")) {
+                return run.count("link") == 100 ? LINK : OTHER_LINK;
             }
             if (run.has("delay") || run.has("loss")) {
                 return run.has("rate") ? LOSSY_PACED : LOSSY;
@@ -180,6 +193,10 @@ final class ResultsPage {
             return run.has("n") && !run.text("n").equals(MEMBERS) ? SCALED : PLAIN;
         }
 
+        boolean limitsLinks() {
+            return this == LINK || this == OTHER_LINK;
+        }
+
         List<Column> columns() {
             Column processor = new Column("CPU, µs/op", "cpu_us_op");
             return switch (this) {
@@ -188,6 +205,8 @@ final class ResultsPage {
                             new Column("resident, MiB", "rss_mb"),
                             new Column("of that private, MiB", "private_mb"),
                             new Column("threads", "thread_count"));
+                case LINK, OTHER_LINK ->
+                    List.of(new Column("MB/s", "mb_s"), new Column("a small write, ms", "write_ms"), processor);
                 case LOSSY, LOSSY_PACED ->
                     List.of(
                             processor,
@@ -204,7 +223,8 @@ final class ResultsPage {
         /** The part of a label after the product's name. */
         String labelSuffix(ResultLine run) {
             return switch (this) {
-                case PLAIN, DURABLE -> "";
+                case PLAIN, DURABLE, LINK -> "";
+                case OTHER_LINK -> ", " + run.text("link") + " Mbit/s";
                 case EARLY -> run.text("jvm").contains("Inline") ? ", less inlining" : "";
                 case LOSSY, LOSSY_PACED -> run.has("loss") ? ", " + run.text("loss") + " % loss" : "";
                 case IDLE -> run.has("groups") ? ", after " + warmUpSeconds(run) + " s" : "";
@@ -218,8 +238,23 @@ final class ResultsPage {
         }
     }
 
+    private static final Topic THROUGHPUT =
+            new Topic("All members send 1 KiB: messages per second", "all", "1024", "msgs_s");
+
     private static final List<Topic> TOPICS = List.of(
-            new Topic("All members send 1 KiB: messages per second", "all", "1024", "msgs_s"),
+            new Topic("All members send 32 KB at 100 Mbit/s: % of the limit", "all", "32000", "link_pct", Kind.LINK),
+            new Topic(
+                    "One of five members sends 1 MB at a time: % of the limit", "one", "32000", "link_pct", Kind.LINK),
+            new Topic(
+                    "All members send 32 KB over faster links: % of the limit",
+                    "all", "32000", "link_pct", Kind.OTHER_LINK),
+            new Topic(
+                    "One message outstanding, 5 ms of delay each way: median latency in µs",
+                    "lat",
+                    "1024",
+                    "p50_us",
+                    Kind.LOSSY),
+            THROUGHPUT,
             new Topic(
                     "All members send 1 KiB, 15 s after the start: messages per second",
                     "all",
@@ -238,6 +273,7 @@ final class ResultsPage {
             new Topic("Writes to a map, 16 threads per member: writes per second", "put", "1024", "msgs_s"),
             new Topic(
                     "The same with the log on disk (fsync): writes per second", "put", "1024", "msgs_s", Kind.DURABLE),
+            new Topic("Lock and unlock, 16 threads per member: pairs per second", "lock", "100", "msgs_s"),
             new Topic("kill -9 of the leader: ms without deliveries", "fail", "1024", "gap_ms"),
             new Topic(
                     "SIGSTOP of the leader: longest wait of a client in ms", "pause", "1024", "wait_ms", Kind.SILENCE),
@@ -252,7 +288,7 @@ final class ResultsPage {
                     Kind.LOSSY_PACED),
             new Topic("An idle store of three nodes: % of a core per node", "idle-store", "", "cpu_pct", Kind.IDLE),
             new Topic("100 idle groups on two nodes: % of a core per node", "idle", "100", "cpu_pct", Kind.IDLE),
-            new Topic("The example of the README: resident MiB per node", "idle", "", "rss_mb", Kind.IDLE));
+            new Topic("The example of the README, idle: % of a core per node", "idle", "", "cpu_pct", Kind.IDLE));
 
     private final Summary summary = new Summary();
     private String machine = "type unknown";
@@ -271,6 +307,7 @@ final class ResultsPage {
         }
         List<Panel> panels = new ArrayList<>();
         StringBuilder best = new StringBuilder();
+        StringBuilder links = new StringBuilder();
         StringBuilder tables = new StringBuilder();
         for (Topic topic : TOPICS) {
             List<ResultLine> runs = page.runs(topic);
@@ -281,18 +318,22 @@ final class ResultsPage {
                 if (topic.kind() == Kind.SILENCE) {
                     silenceTable(topic, runs, tables);
                 } else {
-                    table(topic, runs, tables);
+                    table(topic, runs, topic.kind().limitsLinks() ? links : tables);
                 }
             }
         }
         tables.append(page.scale(folder));
-        if (tables.isEmpty()) {
+        if (tables.isEmpty() && links.isEmpty()) {
             throw new IllegalArgumentException(
-                    results + " has no run of " + TOPICS.get(0).title() + ", or any other that is shown");
+                    results + " has no run of " + THROUGHPUT.title() + ", or any other that is shown");
         }
         Files.writeString(
                 folder.resolve("performance.md"),
-                BEFORE.formatted(page.machine, page.headline()) + best + tables + AFTER);
+                BEFORE.formatted(page.machine)
+                        + (links.isEmpty() ? "" : LINKS + links)
+                        + SUMMARY.formatted(page.headline(), best)
+                        + tables
+                        + AFTER);
         Files.writeString(folder.resolve("performance.svg"), BarChart.draw(panels));
         Files.write(folder.resolve("performance.txt"), lines);
     }
@@ -336,7 +377,7 @@ final class ResultsPage {
 
     /** Compares the default stack, as an application uses it, with the fastest JGroups. Empty unless both were measured. */
     private String headline() {
-        Topic topic = TOPICS.get(0);
+        Topic topic = THROUGHPUT;
         List<ResultLine> runs = runs(topic);
         Optional<ResultLine> ours = runs.stream()
                 .filter(run -> bar(run, topic).label().equals(NAMES.get("consort-api")))
@@ -476,7 +517,7 @@ final class ResultsPage {
                         || topic.kind().labelSuffix(run).isEmpty())
                 .map(run -> bar(run, topic))
                 .toList();
-        boolean isMoreBetter = topic.measured().equals("msgs_s");
+        boolean isMoreBetter = List.of("msgs_s", "link_pct").contains(topic.measured());
         Comparator<Bar> better = Comparator.comparingDouble(bar -> isMoreBetter ? bar.median() : -bar.median());
         Optional<Bar> ours =
                 bars.stream().filter(bar -> bar.category() == Category.OURS).max(better);
@@ -497,7 +538,8 @@ final class ResultsPage {
     }
 
     private static String options(ResultLine run) {
-        List<String> told = List.of("peer", "work", "size", "n", "rate", "runs", "transport", "security", "disk");
+        List<String> told = List.of(
+                "peer", "work", "size", "n", "rate", "runs", "transport", "security", "disk", "protocol", "link");
         StringBuilder options = new StringBuilder();
         for (Map.Entry<String, String> word : run.words().entrySet()) {
             if (word.getKey().equals("runs")) {

@@ -35,6 +35,7 @@ record RunPlan(Product product, Work work, int size, int members, Options option
             "drop",
             "settle",
             "idle",
+            "link",
             "delay",
             "loss");
     static final int WARM_MILLIS = 5000;
@@ -79,7 +80,17 @@ record RunPlan(Product product, Work work, int size, int members, Options option
 
     /** Whether each member has its own network namespace. */
     boolean isIsolated() {
-        return work == Work.CUT || hasSlowLinks();
+        return work == Work.CUT || hasSlowLinks() || linkMbits() > 0;
+    }
+
+    /** How fast each member can send, in Mbit/s; 0 if that is not limited. */
+    int linkMbits() {
+        return Math.toIntExact(options.number("link", 0));
+    }
+
+    /** What the links allow any protocol without multicast to deliver: each byte has to be sent n - 1 times, and once by its origin. */
+    double limitBytesPerSecond() {
+        return linkMbits() * 1e6 / Byte.SIZE * (work.hasOneSender() ? 1 : members / (members - 1.0));
     }
 
     boolean hasSlowLinks() {

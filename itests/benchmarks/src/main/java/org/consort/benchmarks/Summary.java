@@ -17,6 +17,8 @@ final class Summary {
     private static final List<String> MEASURED = List.of(
             "msgs_s",
             "mb_s",
+            "link_pct",
+            "write_ms",
             "cpu_pct",
             "rss_mb",
             "private_mb",

@@ -111,6 +111,12 @@ public final class HostNetwork {
                 .formatted(switches, host, kilobitsPerSecond));
     }
 
+    /** Limits how fast the host can send. */
+    public void limitUplink(int host, int megabitsPerSecond) throws IOException, InterruptedException {
+        run("tc -n %s qdisc replace dev eth0 root tbf rate %dmbit burst 128kb latency 20ms"
+                .formatted(namespace(host), megabitsPerSecond));
+    }
+
     public void removeRateLimit(int host) throws IOException, InterruptedException {
         run("tc -n %s qdisc delete dev host%d root".formatted(switches, host));
     }

@@ -1,0 +1,65 @@
+package org.consort.benchmarks;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.config.JoinConfig;
+import com.hazelcast.core.Hazelcast;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.map.IMap;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
+
+/** An embedded member of Hazelcast. It has an {@code IMap} with that map's locks, and no ordered messages. */
+final class HazelcastAdapter implements ProductAdapter {
+
+    static final Set<String> OPTIONS = Set.of("backups");
+
+    private static final String MAP = "bench";
+
+    private final HazelcastInstance member;
+
+    HazelcastAdapter(MemberLocation location) throws IOException {
+        Config config = new Config()
+                .setProperty("hazelcast.phone.home.enabled", "false")
+                .setProperty("hazelcast.logging.type", "slf4j")
+                .setProperty("hazelcast.socket.bind.any", "false")
+                .setProperty("hazelcast.local.localAddress", location.host())
+                .setProperty("hazelcast.wait.seconds.before.join", "0");
+        config.getMapConfig(MAP)
+                .setBackupCount(Math.toIntExact(location.options().number("backups", 1)));
+        JoinConfig join = config.getNetworkConfig()
+                .setPort(location.port(0))
+                .setPortAutoIncrement(false)
+                .getJoin();
+        join.getAutoDetectionConfig().setEnabled(false);
+        join.getTcpIpConfig().setEnabled(true).addMember(location.address(0, 0));
+        location.awaitTurn();
+        member = Hazelcast.newHazelcastInstance(config);
+        location.passTurn();
+        location.await("all members", () -> member.getCluster().getMembers().size() == location.members());
+    }
+
+    @Override
+    public void submit(byte[] message) {
+        throw new UnsupportedOperationException("Hazelcast has no ordered messages");
+    }
+
+    @Override
+    public Optional<ReplicatedMap> map() {
+        IMap<Integer, byte[]> map = member.getMap(MAP);
+        return Optional.of(new BlockingMap(map, key -> {
+            map.lock(key);
+            map.unlock(key);
+        }));
+    }
+
+    @Override
+    public boolean isLeader() {
+        return member.getCluster().getMembers().iterator().next().localMember();
+    }
+
+    @Override
+    public void close() {
+        member.shutdown();
+    }
+}
