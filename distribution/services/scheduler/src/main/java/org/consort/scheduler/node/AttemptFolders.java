@@ -123,52 +123,52 @@ record AttemptFolders(Path root) {
         }
     }
 
-    private static boolean isRecorded(AttemptResult end, JobTable table) {
-        return end.isSaved()
-                && (end.cause() == AttemptResult.Cause.FAULT
-                        || end.archives().stream()
-                                .allMatch(archive ->
-                                        table.attempts().author(archive).isPresent()));
-    }
-
     private boolean isNeeded(JobTable table, String self, String id, long token) throws IOException {
         if (table.revision() < token) {
             return true;
         }
         Optional<VersionedJob> version = table.known(id);
-        Optional<Job> known = version.map(VersionedJob::job);
-        if (known.filter(open -> open.index() < token
-                                && open.state() != Job.State.SUCCEEDED
-                                && open.state() != Job.State.CANCELLED
-                                && !JobLifecycle.isCancelled(open))
-                        .isPresent()
-                && read(of(id, token)).filter(end -> !isRecorded(end, table)).isPresent()) {
-            // It has the only copy of a last checkpoint or result, even if a later attempt has begun without it.
+        Optional<Job> known = version.map(VersionedJob::job).filter(job -> job.index() < token);
+        Optional<Job.Attempt> last = known.flatMap(Job::attempt).filter(attempt -> attempt.token() == token);
+        if (known.filter(AttemptFolders::mayWantFiles).isPresent() && hasUnrecordedFiles(table, of(id, token))) {
             return true;
-        }
-        Job job = known.filter(found ->
-                        found.attempt().filter(last -> last.token() == token).isPresent())
-                .orElse(null);
-        if (job == null) {
+        } else if (last.isEmpty()) {
             // A group that was founded again or restored may have lost the record of an attempt.
             return token < table.tokenBase()
-                    && known.filter(later -> later.index() < token && JobLifecycle.usedAttempts(later) > 0)
+                    && known.filter(later -> JobLifecycle.usedAttempts(later) > 0)
                             .isEmpty()
                     && !new JobDirectory(of(id, token).resolve("job")).isEmpty();
         }
+        Job job = known.orElseThrow();
+        boolean isOwn = last.get().member().name().equals(self);
         return job.state() == Job.State.RUNNING
-                || job.attempt().orElseThrow().member().name().equals(self)
-                        && table.awaitingReport(id).isPresent()
-                || job.state().isFinal()
-                        && job.state() != Job.State.CANCELLED
-                        && !JobLifecycle.isCancelled(job)
-                        && job.attempt().orElseThrow().member().name().equals(self)
-                        && table.checkpoints()
-                                .known(id)
-                                .onlyResult()
-                                .committed()
-                                .isEmpty()
-                        && !directory(job).isEmpty()
+                || isOwn && (table.awaitingReport(id).isPresent() || isOnlyResult(table, job))
+                // The reads above may have seen different versions.
                 || !table.isLatest(version.orElseThrow());
+    }
+
+    private static boolean mayWantFiles(Job job) {
+        return job.state() != Job.State.SUCCEEDED
+                && job.state() != Job.State.CANCELLED
+                && !JobLifecycle.isCancelled(job);
+    }
+
+    /** Whether it has the only copy of a last checkpoint or result, even if a later attempt has begun without that. */
+    private static boolean hasUnrecordedFiles(JobTable table, Path folder) {
+        return read(folder)
+                .filter(end -> !end.isSaved()
+                        || end.cause() != AttemptResult.Cause.FAULT
+                                && end.archives().stream()
+                                        .anyMatch(archive ->
+                                                table.attempts().author(archive).isEmpty()))
+                .isPresent();
+    }
+
+    private boolean isOnlyResult(JobTable table, Job job) throws IOException {
+        return job.state().isFinal()
+                && job.state() != Job.State.CANCELLED
+                && !JobLifecycle.isCancelled(job)
+                && table.checkpoints().known(job.id()).onlyResult().committed().isEmpty()
+                && !directory(job).isEmpty();
     }
 }

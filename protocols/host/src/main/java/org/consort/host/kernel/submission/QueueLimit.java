@@ -26,14 +26,23 @@ final class QueueLimit {
     private static final long BATCH_NANOS = 1000 * MILLI;
 
     private static final long MIN_BYTES = 32 << 10;
+    private static final int SMALL_BYTES = 512;
     private static final long UNLIMITED = Long.MAX_VALUE;
 
-    private record Waiting(long seq, int target, int bytes) {}
+    /** A model's small writes count apart from its large ones, so that a lock can be renewed beside large values. */
+    private record Source(int target, boolean isSmall) {
 
-    /** What was accepted under the limit, and the sums by target. */
+        static Source of(int target, int bytes) {
+            return new Source(target, bytes <= SMALL_BYTES);
+        }
+    }
+
+    private record Waiting(long seq, Source source, int bytes) {}
+
+    /** What was accepted under the limit, and the sums by source. */
     private final Deque<Waiting> waiting = new ArrayDeque<>();
 
-    private final Map<Integer, Long> waitingBytes = new HashMap<>();
+    private final Map<Source, Long> waitingBytes = new HashMap<>();
     private long limitBytes = UNLIMITED;
     private long limitedSinceNanos;
     private long refusedNanos = Long.MIN_VALUE / 2;
@@ -46,7 +55,7 @@ final class QueueLimit {
     private boolean hasRefused;
 
     /**
-     * Whether a submission has to be refused. One for each target is always accepted.
+     * Whether a submission has to be refused. One for each source is always accepted.
      *
      * @param isPastBurst whether so much waits that a message is refused even if nothing is known about the rate
      */
@@ -54,7 +63,7 @@ final class QueueLimit {
         if (limitBytes == UNLIMITED || isOfModel && !isLasting) {
             return isPastBurst && !isOfModel;
         }
-        long own = waitingBytes.getOrDefault(target, 0L);
+        long own = waitingBytes.getOrDefault(Source.of(target, bytes), 0L);
         boolean refuses = own > 0 && own + bytes > limitBytes;
         hasRefused |= refuses;
         return refuses;
@@ -62,8 +71,8 @@ final class QueueLimit {
 
     void added(long seq, int target, int bytes) {
         if (limitBytes != UNLIMITED) {
-            waiting.addLast(new Waiting(seq, target, bytes));
-            waitingBytes.merge(target, (long) bytes, Long::sum);
+            waiting.addLast(new Waiting(seq, Source.of(target, bytes), bytes));
+            waitingBytes.merge(Source.of(target, bytes), (long) bytes, Long::sum);
         }
     }
 
@@ -75,7 +84,7 @@ final class QueueLimit {
     void taken(long lastSeq, int bytes, long leftBytes, long nowNanos) {
         while (!waiting.isEmpty() && waiting.getFirst().seq() <= lastSeq) {
             Waiting first = waiting.removeFirst();
-            waitingBytes.merge(first.target(), (long) -first.bytes(), Long::sum);
+            waitingBytes.merge(first.source(), (long) -first.bytes(), Long::sum);
         }
         takenBytes += bytes;
         shortestBytes = Math.min(shortestBytes, leftBytes);

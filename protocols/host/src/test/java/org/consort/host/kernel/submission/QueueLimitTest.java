@@ -32,6 +32,8 @@ class QueueLimitTest {
         drain(1000, 5_000_000);
 
         assertTrue(limit.refuses(BULK, 60_000, true, false));
+        limit.added(2, BULK, 1_000_000);
+        assertFalse(limit.refuses(BULK, 100, true, false));
         assertFalse(limit.refuses(OTHER, 1_000_000, true, false));
     }
 
