@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * heartbeats, reads and small writes. So the window is what the group delivers of its fastest sender in one round trip plus 20 ms. All members see
  * the same deliveries, so they get the same share. Not thread-safe.
  *
- * <p>The round trip is the shortest time that a block has been in flight since the group was last quiet. On a slow link, a full block takes much
- * longer than that, and so does any block if the path has changed. So if a window stays small and full, it assumes the present trip, up to 60 ms more.
+ * <p>The round trip is measured with a block that was sent while the group had no load, and is lowered by any faster one. On a slow link, a full block
+ * takes much longer than that. So if a window stays small and full, it assumes the present trip, but at most 60 ms more if others may have caused it.
  */
 public final class SendWindow {
 
@@ -18,7 +18,6 @@ public final class SendWindow {
     private static final long QUEUE_NANOS = 20 * MILLI;
     private static final long INTERVAL_NANOS = 50 * MILLI;
     private static final int MIN_BYTES = 16 << 10;
-    private static final int FIRST_BYTES = 64 << 10;
 
     /** A block is forwarded only when all of it has arrived, so a window has to be many blocks. */
     private static final int BLOCKS = 8;
@@ -28,23 +27,35 @@ public final class SendWindow {
     private static final long FULL_NANOS = 500 * MILLI;
     private static final long MAX_EXTRA_NANOS = 60 * MILLI;
 
-    /** If no sender has more in flight than this, nothing waits in a queue. */
-    private static final int QUIET_BYTES = 1 << 10;
+    /** The group has no load if it has delivered less than this for some time. */
+    private static final int LOAD_BYTES = 4 << 10;
+
+    private static final long UNLOADED_NANOS = 1000 * MILLI;
+
+    /** A member is the only sender if it has had nine tenths of the deliveries in so many periods. */
+    private static final int ALONE_PERIODS = 4;
 
     private static final long NONE = Long.MAX_VALUE;
 
     private final int maxBytes;
 
     /** It may exceed the maximum, and then only makes blocks larger. */
-    private long bytes = FIRST_BYTES;
+    private long bytes = MIN_BYTES;
 
-    private long distanceNanos = NONE;
-    private long baseNanos = NONE;
+    /** The trip without load; 0 if it is not known. */
+    private long distanceNanos;
+
+    private long baseNanos;
     private long submittedBytes;
-    private long updatedBytes;
     private long deliveredBytes;
+    private long loadedBytes;
+    private long loadedUntilNanos = Long.MIN_VALUE;
 
-    // One block at a time is timed.
+    // One block at a time is timed: the first of a burst.
+    private long firstOffset = NONE;
+    private boolean measuresDistance;
+    private boolean isTimedSmall;
+    private long smallTripNanos = NONE;
     private long timedOffset = NONE;
     private long timedNanos;
 
@@ -60,6 +71,7 @@ public final class SendWindow {
     private double ownRate;
     private double groupRate;
     private boolean isDelayed;
+    private int alonePeriods;
 
     private record Totals(long ownBytes, long groupBytes, long nanos) {}
 
@@ -90,6 +102,7 @@ public final class SendWindow {
     /** Counts a block of this member that the protocol has accepted. */
     public void submitted(Block block) {
         submittedBytes += block.length();
+        firstOffset = Math.min(firstOffset, submittedBytes);
     }
 
     /** Counts a block of any member that the protocol delivers. */
@@ -107,29 +120,48 @@ public final class SendWindow {
      * @param laps how often they pass the same queues meanwhile; usually 1
      */
     public void update(long inFlightBytes, int laps, long nowNanos) {
+        if (deliveredBytes - loadedBytes >= LOAD_BYTES) {
+            loadedBytes = deliveredBytes;
+            loadedUntilNanos = nowNanos + UNLOADED_NANOS;
+        }
         if (submittedBytes - inFlightBytes >= timedOffset) {
             timedOffset = NONE;
-            shortestNanos = Math.min(shortestNanos, nowNanos - timedNanos);
+            measured(nowNanos - timedNanos);
             if (nowNanos - beganNanos >= INTERVAL_NANOS) {
                 endInterval(submittedBytes - inFlightBytes, laps, nowNanos);
             }
         }
-        if (timedOffset == NONE && submittedBytes > updatedBytes && inFlightBytes > 0) {
-            timedOffset = submittedBytes;
+        if (timedOffset == NONE && firstOffset != NONE && submittedBytes - inFlightBytes < firstOffset) {
+            timedOffset = firstOffset;
             timedNanos = nowNanos;
             beganNanos = Math.min(beganNanos, nowNanos);
+            isTimedSmall = inFlightBytes < LOAD_BYTES;
+            measuresDistance = nowNanos >= loadedUntilNanos && (isTimedSmall || distanceNanos == 0 || isDelayed);
         }
-        updatedBytes = submittedBytes;
+        firstOffset = NONE;
         wasFull |= inFlightBytes >= bytes();
+    }
+
+    private void measured(long tripNanos) {
+        if (measuresDistance) {
+            // A large block also waits for the links. One small one may have met the beginning of a burst, so it takes
+            // two.
+            distanceNanos =
+                    Math.max(1, isTimedSmall ? Math.min(tripNanos, smallTripNanos) : tripNanos - MAX_EXTRA_NANOS);
+            smallTripNanos = isTimedSmall ? tripNanos : NONE;
+            baseNanos = distanceNanos;
+            bytes = isTimedSmall ? Math.max(bytes, SMALL_BYTES) : bytes;
+            shortestNanos = NONE;
+        }
+        shortestNanos = Math.min(shortestNanos, tripNanos);
+        distanceNanos = Math.min(distanceNanos, tripNanos);
+        baseNanos = Math.min(baseNanos, tripNanos);
     }
 
     private void endInterval(long ownBytes, int laps, long nowNanos) {
         long fastestBytes =
                 bytesByOrigin.values().stream().mapToLong(sum -> sum[0]).max().orElse(0);
         double fastestRate = (double) fastestBytes / (nowNanos - beganNanos);
-        boolean isQuiet = fastestRate * shortestNanos < QUIET_BYTES && !wasFull;
-        distanceNanos = isQuiet ? shortestNanos : Math.min(distanceNanos, shortestNanos);
-        baseNanos = isQuiet ? shortestNanos : Math.min(baseNanos, shortestNanos);
         // A quarter more, or the window would grow too slowly over a long distance.
         long allowedNanos = baseNanos + baseNanos / 4 + laps * QUEUE_NANOS;
         long fittingBytes = (long) (fastestRate * allowedNanos);
@@ -157,8 +189,11 @@ public final class SendWindow {
             isDelayed = shortestNanos > distanceNanos + MAX_EXTRA_NANOS;
             ownRate = (now.ownBytes() - full.ownBytes()) / nanos;
             groupRate = (now.groupBytes() - full.groupBytes()) / nanos;
+            alonePeriods = 10 * ownRate > 9 * groupRate ? alonePeriods + 1 : 0;
             if (isLate && bytes <= SMALL_BYTES) {
-                baseNanos = Math.min(shortestNanos, distanceNanos + MAX_EXTRA_NANOS);
+                baseNanos = alonePeriods >= ALONE_PERIODS
+                        ? shortestNanos
+                        : Math.min(shortestNanos, distanceNanos + MAX_EXTRA_NANOS);
             }
             full = now;
         }

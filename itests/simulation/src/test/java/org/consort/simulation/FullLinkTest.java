@@ -29,8 +29,8 @@ class FullLinkTest {
     private static final long MBIT = 125_000;
     private static final int OUTSTANDING_BYTES = 8 << 20;
 
-    /** Two thirds of a lock's lease. */
-    private static final long CONFIRMATION_MILLIS = 1000;
+    private static final long LEASE_MILLIS = 1500;
+    private static final long CONFIRMATION_MILLIS = LEASE_MILLIS / 3 * 2;
 
     @AutoClose
     private final SimSite site =
@@ -70,6 +70,8 @@ class FullLinkTest {
         users.forEach(user -> site.limitUplink(user.machine, mbits * MBIT));
         String before = leadersAndViews();
         List<User> sending = users.subList(members - senders, members);
+        users.forEach(user -> user.machine.execute(user::write));
+        pass(500);
         sending.forEach(user -> user.saturate(size, level));
 
         // A first burst of 1 MB is accepted, since nothing is known about the rate yet.
@@ -78,10 +80,9 @@ class FullLinkTest {
         pass(seconds * 1000L);
 
         double rate = users.stream().mapToLong(user -> user.sentBytes).sum() / (double) seconds;
-        String seen =
-                protocol + " " + mbits + ": " + rate / limit(protocol, sending, mbits * MBIT, seconds) + " " + users;
+        String seen = protocol + " " + mbits + ": " + rate / limit(protocol, sending, mbits * MBIT) + " " + users;
         assertEquals(before, leadersAndViews(), seen);
-        assertTrue(rate >= share * limit(protocol, sending, mbits * MBIT, seconds), seen);
+        assertTrue(rate >= share * limit(protocol, sending, mbits * MBIT), seen);
         for (User user : users) {
             assertTrue(
                     user.longestSilenceMillis <= CONFIRMATION_MILLIS && user.medianWriteMillis() <= writeMillis, seen);
@@ -110,8 +111,23 @@ class FullLinkTest {
         assertTrue(bytes / 5 > 10 * 2 * MBIT, users::toString);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0", "5000"})
+    void members_that_begin_to_send_under_load_do_not_take_the_queue_for_distance(long apartMillis) {
+        start("quorum", 5);
+        users.forEach(user -> site.limitUplink(user.machine, 20 * MBIT));
+
+        for (User user : users) {
+            user.saturate(32_000, Delivery.ATOMIC);
+            pass(apartMillis);
+        }
+        pass(10_000);
+
+        assertTrue(users.stream().allMatch(user -> user.longestSilenceMillis < LEASE_MILLIS), users::toString);
+    }
+
     /** In a ring, a block crosses all links but one. A leader sends it to all members but its origin. */
-    private double limit(String protocol, List<User> sending, double link, int seconds) {
+    private double limit(String protocol, List<User> sending, double link) {
         int members = users.size();
         if (protocol.equals("ring")) {
             return sending.size() == members ? link * members / (members - 1) : link;
@@ -137,7 +153,6 @@ class FullLinkTest {
         });
         pass(100);
         users.forEach(user -> user.machine.execute(user::confirm));
-        users.forEach(user -> user.machine.execute(user::write));
         pass(1500);
     }
 

@@ -88,6 +88,11 @@ final class SimEnvironment implements Environment {
     }
 
     @Override
+    public long nanoTime() {
+        return process.nowNanos();
+    }
+
+    @Override
     public long wallClockMillis() {
         return EPOCH_MILLIS
                 + process.nowNanos() / VirtualClock.MILLI

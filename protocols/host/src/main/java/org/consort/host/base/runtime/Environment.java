@@ -66,6 +66,11 @@ public interface Environment {
     /** A random number. */
     long random();
 
+    /** A monotonic clock. Unlike that of a member's thread, it also runs while a transport is being replaced. */
+    default long nanoTime() {
+        return System.nanoTime();
+    }
+
     /** Milliseconds since 1970: used for identities that have to grow, never for waiting. */
     long wallClockMillis();
 

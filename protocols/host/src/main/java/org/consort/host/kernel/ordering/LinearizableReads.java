@@ -44,7 +44,8 @@ public final class LinearizableReads implements MembershipListener {
 
     private static final int SLOW_REQUESTS_LIMIT = 16;
 
-    private record PendingRead(Consumer<Outcome<Receipt>> then, long untilNanos) {}
+    /** @param askedNanos by the environment's clock, which never stands still */
+    private record PendingRead(Consumer<Outcome<Receipt>> then, long untilNanos, long askedNanos) {}
 
     private final MemberContext context;
     private final GroupState state;
@@ -62,7 +63,7 @@ public final class LinearizableReads implements MembershipListener {
     private final Map<Long, List<PendingRead>> ordered = new LinkedHashMap<>();
     private final List<PendingRead> ready = new ArrayList<>();
     private long tokens;
-    private long askedNanos;
+    private long requestedNanos;
     private volatile long confirmedNanos = Long.MIN_VALUE;
 
     public LinearizableReads(MemberContext context, GroupState state, Epochs epochs, SubmissionQueue submissions) {
@@ -148,8 +149,8 @@ public final class LinearizableReads implements MembershipListener {
             return;
         }
         if (asked.size() + ordered.size()
-                < (nowNanos - askedNanos < PATIENCE_NANOS ? REQUESTS_LIMIT : SLOW_REQUESTS_LIMIT)) {
-            askedNanos = nowNanos;
+                < (nowNanos - requestedNanos < PATIENCE_NANOS ? REQUESTS_LIMIT : SLOW_REQUESTS_LIMIT)) {
+            requestedNanos = nowNanos;
             long token = ++tokens;
             List<PendingRead> all = new ArrayList<>(waiting);
             waiting.clear();
@@ -165,8 +166,9 @@ public final class LinearizableReads implements MembershipListener {
     private void take(long nowNanos) {
         lock.lock();
         try {
+            long askedNanos = fresh.isEmpty() ? 0 : context.environment().nanoTime();
             for (Consumer<Outcome<Receipt>> then : fresh) {
-                waiting.add(new PendingRead(then, nowNanos + timeoutNanos));
+                waiting.add(new PendingRead(then, nowNanos + timeoutNanos, askedNanos));
             }
             fresh.clear();
         } finally {
@@ -212,14 +214,16 @@ public final class LinearizableReads implements MembershipListener {
         Outcome<Receipt> upTo = new Outcome.Done<>(position, position);
         List<PendingRead> now = List.copyOf(ready);
         ready.clear();
-        confirmedNanos = Math.max(confirmedNanos, now.get(now.size() - 1).untilNanos() - timeoutNanos);
+        confirmedNanos = Math.max(confirmedNanos, now.get(now.size() - 1).askedNanos());
         now.forEach(ask -> answer(ask, upTo));
     }
 
     /** See {@link org.consort.Group#sinceConfirmed}. Any thread. */
     public Optional<Duration> sinceConfirmed() {
         long nanos = confirmedNanos;
-        return nanos == Long.MIN_VALUE ? Optional.empty() : Optional.of(Duration.ofNanos(context.now() - nanos));
+        return nanos == Long.MIN_VALUE
+                ? Optional.empty()
+                : Optional.of(Duration.ofNanos(context.environment().nanoTime() - nanos));
     }
 
     /** Another epoch has begun: the machine of the last one no longer answers what it was asked. */

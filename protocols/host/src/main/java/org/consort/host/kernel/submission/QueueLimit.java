@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /**
  * Bounds the waiting submissions of one level by time. A burst is accepted, but a queue that stands for a whole interval shows that submitters are
@@ -67,6 +68,14 @@ final class QueueLimit {
         boolean refuses = own > 0 && own + bytes > limitBytes;
         hasRefused |= refuses;
         return refuses;
+    }
+
+    /** Nothing waits. Ends the limit if that has been so for a while. */
+    void empty(LongSupplier clock) {
+        if (limitBytes != UNLIMITED && clock.getAsLong() - beganNanos >= CALM_NANOS) {
+            limitBytes = UNLIMITED;
+            hasRefused = false;
+        }
     }
 
     void added(long seq, int target, int bytes) {

@@ -225,6 +225,9 @@ public final class SubmissionQueue {
 
     /** The protocol's blocks grow with the rate, so they tell roughly how large a burst of messages may be. */
     private boolean isOverLimit(BlockBuilder builder, Submission<?> future, int target, int length) {
+        if (builder.isEmpty()) {
+            builder.limit.empty(clock);
+        }
         boolean isPastBurst = builder.waitingBytes() > (long) BURST_BLOCKS * blockBytes;
         return builder.limit.refuses(target, length, future instanceof Submission.OfOutcome, isPastBurst);
     }

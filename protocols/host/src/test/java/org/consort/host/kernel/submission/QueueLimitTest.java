@@ -38,6 +38,16 @@ class QueueLimitTest {
     }
 
     @Test
+    void the_limit_ends_while_nobody_submits() {
+        drain(3000, 5_000_000);
+
+        limit.empty(() -> nowNanos + 2_000_000_000L);
+
+        limit.added(1, BULK, 5_000_000);
+        assertFalse(limit.refuses(BULK, 1000, true, false));
+    }
+
+    @Test
     void a_batch_that_has_drained_leaves_no_limit_for_the_next() {
         drain(3000, 5_000_000);
         drain(1, 0);
