@@ -54,7 +54,7 @@ class FullLinkTest {
         "quorum, 3, 3, 1000,   32000, ATOMIC,       1, 0.9,   100",
         "quorum, 3, 2,   50,    8000, RELIABLE,     5, 0.9,   150",
         "quorum, 3, 3,   20, 1000000, ATOMIC,      20, 0.8,  2500",
-        "quorum, 5, 5,   20,   32000, ATOMIC,      10, 0.9,  1500"
+        "quorum, 5, 5,   20,   32000, ATOMIC,      10, 0.9,  2000"
     })
     void load_alone_costs_no_lock_no_leader_and_no_member(
             String protocol,

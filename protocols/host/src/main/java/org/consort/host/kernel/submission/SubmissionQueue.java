@@ -142,8 +142,7 @@ public final class SubmissionQueue {
             }
             BlockBuilder builder = levels[level.ordinal()];
             int length = Entries.HEADER + payload.remaining();
-            boolean isMessage = future.kind() == Entries.MESSAGE;
-            if (isMessage && isOverLimit(builder, future, target, length)) {
+            if (isOverLimit(builder, future, length)) {
                 return busy(TIME_LIMIT);
             } else if (!builder.reserve(length, future instanceof Submission.OfOutcome)) {
                 return busy("inbox.limit.bytes");
@@ -151,8 +150,8 @@ public final class SubmissionQueue {
             long now = builder.beginsBlock() ? clock.getAsLong() : 0;
             long seq = builder.append(future.kind(), target, payload);
             builder.outcomes.add(seq, future, now);
-            if (isMessage) {
-                builder.limit.added(seq, target, length);
+            if (future instanceof Submission.OfReceipt) {
+                builder.limit.accepted(seq);
             }
             wakeNow = wakeOnce();
         } finally {
@@ -167,7 +166,7 @@ public final class SubmissionQueue {
     private Outcome.@Nullable Failure<?> addLarge(
             Submission<?> future, int target, ByteBuffer payload, Delivery level) {
         int length = payload.remaining();
-        Outcome.Failure<?> failure = reserveLarge(future, level, target, length);
+        Outcome.Failure<?> failure = reserveLarge(future, level, length);
         if (failure != null) {
             return failure;
         }
@@ -186,7 +185,9 @@ public final class SubmissionQueue {
             BlockBuilder builder = levels[level.ordinal()];
             long seq = builder.appendWhole(slabs);
             builder.outcomes.add(seq, own, clock.getAsLong());
-            builder.limit.added(seq, target, length);
+            if (future instanceof Submission.OfReceipt) {
+                builder.limit.accepted(seq);
+            }
             wakeNow = wakeOnce();
         } finally {
             lock.unlock();
@@ -197,7 +198,7 @@ public final class SubmissionQueue {
         return null;
     }
 
-    private Outcome.@Nullable Failure<?> reserveLarge(Submission<?> future, Delivery level, int target, int length) {
+    private Outcome.@Nullable Failure<?> reserveLarge(Submission<?> future, Delivery level, int length) {
         boolean isOfModel = future instanceof Submission.OfOutcome;
         lock.lock();
         try {
@@ -211,7 +212,7 @@ public final class SubmissionQueue {
                         "the message has " + length + " bytes, but the memory budget of the smallest member allows "
                                 + affordable + ": split it, or give the members larger heaps");
             }
-            if (isOverLimit(levels[level.ordinal()], future, target, length)) {
+            if (isOverLimit(levels[level.ordinal()], future, length)) {
                 return busy(TIME_LIMIT);
             } else if (largeBytes > 0 && largeBytes + length > Math.min(largeLimitBytes, largeBudget.getAsLong())) {
                 return busy("the limit for all large messages together");
@@ -224,12 +225,9 @@ public final class SubmissionQueue {
     }
 
     /** The protocol's blocks grow with the rate, so they tell roughly how large a burst of messages may be. */
-    private boolean isOverLimit(BlockBuilder builder, Submission<?> future, int target, int length) {
-        if (builder.isEmpty()) {
-            builder.limit.empty(clock);
-        }
-        boolean isPastBurst = builder.waitingBytes() > (long) BURST_BLOCKS * blockBytes;
-        return builder.limit.refuses(target, length, future instanceof Submission.OfOutcome, isPastBurst);
+    private boolean isOverLimit(BlockBuilder builder, Submission<?> future, int length) {
+        return future instanceof Submission.OfReceipt
+                && builder.limit.refuses(length, builder.waitingBytes(), (long) BURST_BLOCKS * blockBytes, clock);
     }
 
     /** Sets the size of the blocks that the protocol wants now. */
