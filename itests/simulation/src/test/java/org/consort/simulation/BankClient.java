@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.LongSupplier;
 import org.consort.Outcome;
 import org.consort.database.CommitResult;
 import org.consort.database.Database;
@@ -41,7 +41,9 @@ final class BankClient {
     private final List<LockHandle> held = new ArrayList<>();
     private final Map<LockHandle, String> vaults = new HashMap<>();
     private int number;
-    private LongSupplier tokenBase = () -> 0;
+
+    /** The base of the revisions from each log position on. A reply may arrive after a forced change has raised it. */
+    private final NavigableMap<Long, Long> tokenBases = new TreeMap<>(Map.of(Long.MIN_VALUE, 0L));
 
     BankClient(BankWorkload bank, SeededRandom random, String name) {
         this.bank = bank;
@@ -54,11 +56,17 @@ final class BankClient {
     }
 
     private long revision(Outcome.Done<?> done) {
-        return tokenBase.getAsLong() + done.receipt().index();
+        long index = done.receipt().index();
+        return tokenBases.floorEntry(index).getValue() + index;
+    }
+
+    /** This member's replica has this base from this position on. */
+    void followBase(long index, long tokenBase) {
+        tokenBases.tailMap(index, true).clear();
+        tokenBases.put(index, tokenBase);
     }
 
     void act(Database database) {
-        tokenBase = database::tokenBase;
         if (database.tables().isEmpty()) {
             open(database);
             return;

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.consort.Group;
+import org.consort.View;
 import org.consort.database.Database;
 import org.consort.database.KeyRange;
 import org.consort.database.RowEvent;
@@ -82,7 +83,13 @@ final class BankWorkload extends WrappedFactory {
                 };
                 var options = new ClientDriver.Options(
                         GAP_NANOS, MOST, () -> client.act(api), restored, entry -> List.of(flaw.inject(entry)));
-                return new ClientDriver(model.machine(flaw.inject(context)), context, options);
+                return new ForwardingMachine(new ClientDriver(model.machine(flaw.inject(context)), context, options)) {
+                    @Override
+                    public void viewChanged(View view) {
+                        super.viewChanged(view);
+                        client.followBase(view.index(), api.tokenBase());
+                    }
+                };
             }
         };
     }
