@@ -2,6 +2,8 @@ package org.consort.spi.protocol;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
+import org.consort.View;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,8 @@ public final class SendWindow {
     private static final long NONE = Long.MAX_VALUE;
 
     private final int maxBytes;
+    private final ProtocolContext context;
+    private final Supplier<View> view;
 
     /** It may exceed the maximum, and then only makes blocks larger. */
     private long bytes = MIN_BYTES;
@@ -75,9 +79,15 @@ public final class SendWindow {
 
     private record Totals(long ownBytes, long groupBytes, long nanos) {}
 
-    /** Creates a window that never exceeds this positive size. */
-    public SendWindow(int maxBytes) {
+    /**
+     * Creates a window that never exceeds this positive size.
+     *
+     * @param view the protocol's present view; called only from {@link #update}
+     */
+    public SendWindow(int maxBytes, ProtocolContext context, Supplier<View> view) {
         this.maxBytes = maxBytes;
+        this.context = context;
+        this.view = view;
     }
 
     /** A member may submit another block while it has fewer bytes than this in flight. */
@@ -87,7 +97,9 @@ public final class SendWindow {
 
     /** See {@link Protocol#blockBytes}. */
     public int blockBytes() {
-        return (int) Math.min(Block.LIMIT_BYTES, Math.max(MIN_BLOCK_BYTES, bytes / BLOCKS));
+        // The distance allows more blocks in flight, but not larger ones.
+        long queuedBytes = (long) ((double) bytes * QUEUE_NANOS / (QUEUE_NANOS + baseNanos));
+        return (int) Math.min(Block.LIMIT_BYTES, Math.max(MIN_BLOCK_BYTES, queuedBytes / BLOCKS));
     }
 
     /**
@@ -146,8 +158,11 @@ public final class SendWindow {
         if (measuresDistance) {
             // A large block also waits for the links. One small one may have met the beginning of a burst, so it takes
             // two.
-            distanceNanos =
-                    Math.max(1, isTimedSmall ? Math.min(tripNanos, smallTripNanos) : tripNanos - MAX_EXTRA_NANOS);
+            distanceNanos = Math.max(
+                    1,
+                    isTimedSmall
+                            ? Math.min(tripNanos, smallTripNanos)
+                            : Math.min(tripNanos, responseNanos()) - MAX_EXTRA_NANOS);
             smallTripNanos = isTimedSmall ? tripNanos : NONE;
             baseNanos = distanceNanos;
             bytes = isTimedSmall ? Math.max(bytes, SMALL_BYTES) : bytes;
@@ -156,6 +171,14 @@ public final class SendWindow {
         shortestNanos = Math.min(shortestNanos, tripNanos);
         distanceNanos = Math.min(distanceNanos, tripNanos);
         baseNanos = Math.min(baseNanos, tripNanos);
+    }
+
+    /** It exceeds two round trips to any member, and so tells a long distance from a queue behind everybody's first burst. */
+    private long responseNanos() {
+        return view.get().members().stream()
+                .mapToLong(member -> context.responseTimeoutNanos(member.id()))
+                .max()
+                .orElseThrow();
     }
 
     private void endInterval(long ownBytes, int laps, long nowNanos) {
@@ -171,14 +194,16 @@ public final class SendWindow {
             // By half at most, because a process may just have paused.
             bytes = Math.max((long) laps * MIN_BYTES, Math.max(fittingBytes, bytes() / 2));
         }
-        checkFull(new Totals(ownBytes, deliveredBytes, nowNanos), shortestNanos > allowedNanos);
+        // With short trips, a small window may just have been halved.
+        boolean isSmall = bytes <= (shortestNanos > MAX_EXTRA_NANOS ? SMALL_BYTES : 2L * laps * MIN_BYTES);
+        checkFull(new Totals(ownBytes, deliveredBytes, nowNanos), isSmall && shortestNanos > allowedNanos);
         bytesByOrigin.clear();
         beganNanos = NONE;
         shortestNanos = NONE;
         wasFull = false;
     }
 
-    private void checkFull(Totals now, boolean isLate) {
+    private void checkFull(Totals now, boolean isSmallAndLate) {
         if (!wasFull) {
             full = null;
             isDelayed = false;
@@ -190,7 +215,7 @@ public final class SendWindow {
             ownRate = (now.ownBytes() - full.ownBytes()) / nanos;
             groupRate = (now.groupBytes() - full.groupBytes()) / nanos;
             alonePeriods = 10 * ownRate > 9 * groupRate ? alonePeriods + 1 : 0;
-            if (isLate && bytes <= SMALL_BYTES) {
+            if (isSmallAndLate) {
                 baseNanos = alonePeriods >= ALONE_PERIODS
                         ? shortestNanos
                         : Math.min(shortestNanos, distanceNanos + MAX_EXTRA_NANOS);

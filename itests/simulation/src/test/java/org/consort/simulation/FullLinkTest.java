@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.consort.Delivery;
 import org.consort.Group;
+import org.consort.GroupListener;
 import org.consort.GroupSettings;
+import org.consort.Message;
 import org.consort.database.Database;
 import org.consort.database.Key;
 import org.consort.database.machine.DatabaseFactory;
@@ -54,7 +57,11 @@ class FullLinkTest {
         "quorum, 3, 3, 1000,   32000, ATOMIC,       1, 0.9,   100",
         "quorum, 3, 2,   50,    8000, RELIABLE,     5, 0.9,   150",
         "quorum, 3, 3,   20, 1000000, ATOMIC,      20, 0.8,  2500",
-        "quorum, 5, 5,   20,   32000, ATOMIC,      10, 0.9,  2000"
+        "quorum, 5, 5,   20,   32000, ATOMIC,      10, 0.9,  2000",
+        "quorum, 5, 5,   20,  128000, ATOMIC,      10, 0.9,  2000",
+        "quorum, 7, 7,   20,   32000, ATOMIC,      10, 0.9,  2500",
+        "quorum, 3, 3,   20,  128000, RELIABLE,    10, 0.9,   500",
+        "ring,   7, 7,   20,  128000, ATOMIC,      10, 0.8,  1200"
     })
     void load_alone_costs_no_lock_no_leader_and_no_member(
             String protocol,
@@ -124,6 +131,50 @@ class FullLinkTest {
         pass(10_000);
 
         assertTrue(users.stream().allMatch(user -> user.longestSilenceMillis < LEASE_MILLIS), users::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ring", "quorum"})
+    void a_group_that_begins_with_large_messages_keeps_its_locks_and_its_leader(String protocol) {
+        start(protocol, 7);
+        users.forEach(user -> site.limitUplink(user.machine, 20 * MBIT));
+        String before = leadersAndViews();
+
+        users.forEach(user -> user.saturate(128_000, Delivery.ATOMIC));
+        pass(10_000);
+
+        assertEquals(before, leadersAndViews());
+        assertTrue(users.stream().allMatch(user -> user.longestSilenceMillis < LEASE_MILLIS), users::toString);
+    }
+
+    /** Blocks grow after the first messages were split, so one block has the fragments of several, and whole ones between them. */
+    @ParameterizedTest
+    @CsvSource({"ring", "quorum"})
+    void messages_that_were_split_for_a_slow_link_arrive_whole_and_in_order(String protocol) {
+        start(protocol, 3);
+        Random random = new Random(1);
+        List<ByteBuffer> sent = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
+            byte[] message = new byte[i % 3 == 0 ? 16 : 33_000 + random.nextInt(10_000)];
+            random.nextBytes(message);
+            sent.add(ByteBuffer.wrap(message));
+        }
+        List<ByteBuffer> received = new ArrayList<>();
+        var unused = users.get(2).group.listen(new GroupListener() {
+            @Override
+            public void onMessage(Message message) {
+                received.add(message.payload());
+            }
+        });
+
+        users.get(1)
+                .machine
+                .execute(() -> sent.forEach(message -> {
+                    var unusedToo = users.get(1).group.submit(message.duplicate());
+                }));
+        pass(1000);
+
+        assertEquals(sent, received);
     }
 
     /** In a ring, a block crosses all links but one. A leader sends it to all members but its origin. */

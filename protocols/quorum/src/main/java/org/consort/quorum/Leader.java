@@ -26,6 +26,7 @@ final class Leader implements VotePredicate {
     private final long term;
     private final long first;
     private final LeaderHeartbeats heartbeats;
+    private final ReplicationWindow window;
     private long seenChanges = -1;
     private long threshold;
     private long round;
@@ -47,6 +48,8 @@ final class Leader implements VotePredicate {
         refresh();
         log.append(term, EntryContent.NoOp.AT_ALL);
         first = log.last();
+        window = new ReplicationWindow(log, delivery.committed());
+        window.releaseAll();
     }
 
     /** The term it leads. */
@@ -93,6 +96,7 @@ final class Leader implements VotePredicate {
     /** Appends an entry that is not a block. */
     void append(EntryContent content) {
         log.append(term, content);
+        window.releaseAll();
         refresh();
     }
 
@@ -219,6 +223,7 @@ final class Leader implements VotePredicate {
         }
         boolean more = best > delivery.committed();
         if (more) {
+            window.commit(best);
             delivery.commit(best);
             skipCommitNotices(best);
         }
@@ -278,9 +283,9 @@ final class Leader implements VotePredicate {
         return other != null && other.matched() >= first && !other.refuses();
     }
 
-    /** The last position that may have been delivered anywhere: a member can know that it is committed before this one does. */
+    /** The last position that may have been delivered anywhere: a member that was sent an entry can know that it is committed before this one does. */
     long readable() {
-        return context.durable().isDurable() ? Math.max(first, delivery.committed()) : log.last();
+        return context.durable().isDurable() ? Math.max(first, delivery.committed()) : window.released();
     }
 
     /** Starts a heartbeat round, whose answers confirm that this member is still the leader. */
@@ -367,7 +372,8 @@ final class Leader implements VotePredicate {
                 idleBeats >= IDLE_BEATS && seenEvents == events(),
                 nowNanos,
                 heartbeats.unansweredNanos(nowNanos));
-        long last = log.last();
+        window.advance(nowNanos);
+        long last = window.released();
         for (Progress other : targets) {
             last = Math.min(last, other.pace.limit(other, marks.committed(), nowNanos));
         }

@@ -2,6 +2,7 @@ package org.consort.quorum;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.consort.Member;
 import org.consort.MemberId;
@@ -36,7 +37,10 @@ final class QuorumProtocol implements DurableProtocol {
     QuorumProtocol(QuorumSettings settings, MemberId self, ProtocolContext host) {
         this.settings = settings;
         this.self = self;
-        this.window = new SendWindow(settings.windowBytes());
+        this.window = new SendWindow(
+                settings.windowBytes(),
+                host,
+                () -> Objects.requireNonNull(machine).log.view());
         this.host = new GatedContext(host, window::delivered);
     }
 

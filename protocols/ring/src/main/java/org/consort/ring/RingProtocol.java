@@ -47,7 +47,8 @@ final class RingProtocol implements Protocol {
     RingProtocol(RingSettings settings, MemberId self, ProtocolContext context) {
         this.settings = settings;
         this.self = self;
-        this.window = new SendWindow(settings.windowBytes());
+        this.window = new SendWindow(
+                settings.windowBytes(), context, () -> current().topology().view());
         this.context = new GatedContext(context, window::delivered);
         this.reads = new ReadIndex(this.context);
         this.backlogLimit = new BacklogLimit(settings, context::logBudgetBytes);

@@ -2,7 +2,9 @@ package org.consort.host.kernel.log;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DeliveryTask implements Runnable {
 
+    private static final int REASSEMBLED = -1;
+
     private final MemberId sender;
     private final Delivery level;
     private final long epoch;
@@ -34,11 +38,13 @@ public final class DeliveryTask implements Runnable {
     private List<GroupListener> listeners = List.of();
     private ByteBuffer copy = StateMachine.NOTHING;
     private int copiedFrom;
+
+    /** For each message: its position, its offset in the copy or {@link #REASSEMBLED}, and its length, which is negative if an id precedes it. */
     private int[] messages = new int[0];
+
     private int messageCount;
-    private byte @Nullable [] large;
-    private int largeAt;
-    private boolean largeOnce;
+    private List<byte[]> reassembled = List.of();
+    private long reassembledBytes;
 
     private @Nullable Submission<?>[] futures = new Submission<?>[0];
     private @Nullable ByteBuffer[] results = new ByteBuffer[0];
@@ -83,28 +89,41 @@ public final class DeliveryTask implements Runnable {
 
     /** The entry at this position, which begins at this offset, is a message for listeners. */
     public void message(Block block, List<GroupListener> to, int position, int offset) {
-        if (listeners.isEmpty()) {
-            listeners = to;
+        if (copy.capacity() == 0) {
             byte[] bytes = new byte[block.length()];
             copiedFrom = block.offset();
             block.slab().bytes().get(copiedFrom, bytes);
             copy = ByteBuffer.wrap(bytes);
-            messages = new int[3 * block.entries()];
         }
-        messages[messageCount++] = position;
-        messages[messageCount++] = offset + Entries.HEADER - copiedFrom;
-        int length = Entries.length(block.slab().bytes(), offset);
-        // A negative length means that an id precedes the message.
-        messages[messageCount++] =
-                Entries.target(block.slab().bytes(), offset) == Entries.ONCE_TARGET ? -length : length;
+        ByteBuffer bytes = block.slab().bytes();
+        int length = Entries.length(bytes, offset);
+        boolean once = Entries.target(bytes, offset) == Entries.ONCE_TARGET;
+        begin(block, to);
+        add(position, offset + Entries.HEADER - copiedFrom, once ? -length : length);
     }
 
-    /** The fragment at this position completed a large message; this object owns the array from now on. */
-    public void large(List<GroupListener> to, int position, byte[] message, boolean once) {
-        listeners = to;
-        large = message;
-        largeOnce = once;
-        largeAt = position;
+    /** The fragment at this position completed a message; this object owns the array from now on. */
+    public void reassembled(Block block, List<GroupListener> to, int position, byte[] message, boolean once) {
+        if (reassembled.isEmpty()) {
+            reassembled = new ArrayList<>();
+        }
+        reassembled.add(message);
+        reassembledBytes += message.length;
+        begin(block, to);
+        add(position, REASSEMBLED, once ? -message.length : message.length);
+    }
+
+    private void begin(Block block, List<GroupListener> to) {
+        if (listeners.isEmpty()) {
+            listeners = to;
+            messages = new int[3 * block.entries()];
+        }
+    }
+
+    private void add(int position, int offset, int length) {
+        messages[messageCount++] = position;
+        messages[messageCount++] = offset;
+        messages[messageCount++] = length;
     }
 
     /** True if there is nothing to deliver. */
@@ -114,19 +133,18 @@ public final class DeliveryTask implements Runnable {
 
     /** Bytes of memory that it holds. */
     public long heldBytes() {
-        byte[] whole = large;
-        return copy.capacity() + (whole == null ? 0 : whole.length) + 64L * futures.length;
+        return copy.capacity() + reassembledBytes + 64L * futures.length;
     }
 
     @Override
     public void run() {
+        Iterator<byte[]> wholes = reassembled.iterator();
         for (int i = 0; i < messageCount; i += 3) {
+            int offset = messages[i + 1];
             int length = messages[i + 2];
-            deliverMessage(messages[i], copy.slice(messages[i + 1], Math.abs(length)), length < 0);
-        }
-        byte[] whole = large;
-        if (whole != null) {
-            deliverMessage(largeAt, ByteBuffer.wrap(whole), largeOnce);
+            ByteBuffer payload =
+                    offset == REASSEMBLED ? ByteBuffer.wrap(wholes.next()) : copy.slice(offset, Math.abs(length));
+            deliverMessage(messages[i], payload, length < 0);
         }
         for (int i = 0; i < futures.length; i++) {
             Submission<?> future = futures[i];

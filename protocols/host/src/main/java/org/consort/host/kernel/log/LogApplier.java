@@ -422,7 +422,7 @@ public final class LogApplier {
             List<GroupListener> to = listenersOf(block, index);
             LogEntry shown = entry.at(index, message, 0, message.bytes().capacity());
             if (isFirstWithId(target, shown, delivery) && !to.isEmpty()) {
-                delivery.large(to, done, message.bytes().array(), target == Entries.ONCE_TARGET);
+                delivery.reassembled(block, to, done, message.bytes().array(), target == Entries.ONCE_TARGET);
             }
         } else {
             dispatch(

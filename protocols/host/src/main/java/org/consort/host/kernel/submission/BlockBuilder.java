@@ -97,12 +97,27 @@ final class BlockBuilder {
         int length = payload.remaining();
         Entries.length(bytes, open.filled, length);
         Entries.address(bytes, open.filled, kind, target);
-        Entries.seq(bytes, open.filled, nextSeq);
         bytes.put(open.filled + Entries.HEADER, payload, payload.position(), length);
-        open.filled += Entries.HEADER + length;
+        return appended(open, Entries.HEADER + length);
+    }
+
+    /** Appends a message as fragments for which room was made; returns the sequence number of the last. */
+    long appendFragments(int target, ByteBuffer payload, int partBytes) {
+        Segment open = segments.getLast();
+        for (int offset = 0; offset < payload.remaining(); offset += partBytes) {
+            int part = Math.min(partBytes, payload.remaining() - offset);
+            Fragmenter.write(open.slab.bytes(), open.filled, target, payload, offset, part);
+            appended(open, Fragmenter.OVERHEAD_BYTES + part);
+        }
+        return nextSeq - 1;
+    }
+
+    private long appended(Segment open, int length) {
+        Entries.seq(open.slab.bytes(), open.filled, nextSeq);
+        open.filled += length;
         open.entries++;
         waitingEntries++;
-        waitingBytes += Entries.HEADER + length;
+        waitingBytes += length;
         return nextSeq++;
     }
 

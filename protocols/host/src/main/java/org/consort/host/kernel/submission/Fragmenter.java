@@ -5,37 +5,47 @@ import org.consort.host.base.wire.Entries;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 
-/** Cuts a message that is too large for one block into slabs of one fragment each. */
+/** Cuts a message into fragments. Heartbeats and small writes wait behind a block at each hop, so on a slow link, even messages that would fit into one are cut. */
 final class Fragmenter {
 
-    /** A payload above this travels in fragments. */
+    /** A payload above this gets slabs of its own, and always travels in fragments. */
     static final int WHOLE_LIMIT_BYTES = Block.LIMIT_BYTES / 2;
 
-    /** Heartbeats and small writes wait behind a fragment at each hop, for 26 ms at 20 Mbit/s. */
-    private static final int PART_BYTES = Block.LIMIT_BYTES / 4 - Entries.HEADER - Entries.FRAGMENT_HEADER;
+    /** What a fragment adds to its part of the payload. */
+    static final int OVERHEAD_BYTES = Entries.HEADER + Entries.FRAGMENT_HEADER;
+
+    private static final int MIN_BYTES = 16 << 10;
+    private static final int MAX_BYTES = Block.LIMIT_BYTES / 4;
 
     private Fragmenter() {}
 
-    /** Copies the payload; everything but the sequence numbers is in place afterwards. */
-    static Slab[] cut(int target, ByteBuffer payload) {
-        int whole = payload.remaining();
-        Slab[] slabs = new Slab[(whole + PART_BYTES - 1) / PART_BYTES];
+    /** How much of a payload goes into each fragment while the protocol wants blocks of this size. */
+    static int partBytes(int blockBytes) {
+        return (int) Math.max(MIN_BYTES, Math.min(MAX_BYTES, 2L * blockBytes));
+    }
+
+    static int count(ByteBuffer payload, int partBytes) {
+        return (payload.remaining() + partBytes - 1) / partBytes;
+    }
+
+    /** Copies the payload into slabs of one fragment each; everything but the sequence numbers is in place afterwards. */
+    static Slab[] cut(int target, ByteBuffer payload, int partBytes) {
+        Slab[] slabs = new Slab[count(payload, partBytes)];
         for (int i = 0; i < slabs.length; i++) {
-            int offset = i * PART_BYTES;
-            slabs[i] = fragment(target, payload, offset, Math.min(PART_BYTES, whole - offset));
+            int offset = i * partBytes;
+            int part = Math.min(partBytes, payload.remaining() - offset);
+            slabs[i] = Slab.of(ByteBuffer.allocate(OVERHEAD_BYTES + part));
+            write(slabs[i].bytes(), 0, target, payload, offset, part);
         }
         return slabs;
     }
 
-    private static Slab fragment(int target, ByteBuffer payload, int offset, int part) {
-        int length = Entries.FRAGMENT_HEADER + part;
-        Slab slab = Slab.of(ByteBuffer.allocate(Entries.HEADER + length));
-        ByteBuffer bytes = slab.bytes();
-        Entries.length(bytes, 0, length);
-        Entries.address(bytes, 0, Entries.FRAGMENT, target);
-        bytes.putInt(Entries.HEADER, payload.remaining());
-        bytes.putInt(Entries.HEADER + 4, offset);
-        bytes.put(Entries.HEADER + Entries.FRAGMENT_HEADER, payload, payload.position() + offset, part);
-        return slab;
+    /** Writes the entry of one fragment, without its sequence number. */
+    static void write(ByteBuffer bytes, int at, int target, ByteBuffer payload, int offset, int part) {
+        Entries.length(bytes, at, Entries.FRAGMENT_HEADER + part);
+        Entries.address(bytes, at, Entries.FRAGMENT, target);
+        bytes.putInt(at + Entries.HEADER, payload.remaining());
+        bytes.putInt(at + Entries.HEADER + 4, offset);
+        bytes.put(at + OVERHEAD_BYTES, payload, payload.position() + offset, part);
     }
 }

@@ -31,6 +31,10 @@ public final class SubmissionQueue {
     private static final long MODEL_ENTRY_BYTES = 22 << 20;
 
     private static final int BURST_BLOCKS = 128;
+
+    /** Until the protocol has been asked, the links may be slow. */
+    private static final int FIRST_BLOCK_BYTES = 8 << 10;
+
     private static final String TIME_LIMIT = "the limit of the queue for its present rate";
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -43,7 +47,7 @@ public final class SubmissionQueue {
     private boolean acceptsTallies;
     private boolean woken;
     private volatile boolean hasWaiting;
-    private volatile int blockBytes = Block.LIMIT_BYTES;
+    private volatile int blockBytes = FIRST_BLOCK_BYTES;
     private long largeBytes;
     private long busy;
     private @Nullable Slab takenLast;
@@ -56,7 +60,7 @@ public final class SubmissionQueue {
      * Creates a queue that refuses everything until it is opened.
      *
      * @param limitBytes most memory of messages up to half a block, from submission to delivery
-     * @param largeLimitBytes the largest message, and most memory of all messages that travel in fragments
+     * @param largeLimitBytes the largest message, and most memory of all messages above half a block
      * @param refusal why it is not open yet
      * @param wake wakes the group's thread; called on submitting threads
      * @param beforeWaiting throws on a thread that must not wait for the futures
@@ -86,7 +90,7 @@ public final class SubmissionQueue {
     }
 
     /**
-     * Limits the messages that travel in fragments by the memory budget, too. Must be called before anything is submitted.
+     * Limits the messages above half a block by the memory budget, too. Must be called before anything is submitted.
      *
      * @param eachBytes the largest message
      * @param allBytes most memory of all of them, unless there is only one
@@ -141,14 +145,21 @@ public final class SubmissionQueue {
                 return refusal;
             }
             BlockBuilder builder = levels[level.ordinal()];
-            int length = Entries.HEADER + payload.remaining();
+            int partBytes = Fragmenter.partBytes(blockBytes);
+            boolean isCut = payload.remaining() > 2 * partBytes
+                    && level != Delivery.RELIABLE
+                    && future.kind() == Entries.MESSAGE;
+            int length = payload.remaining()
+                    + (isCut ? Fragmenter.count(payload, partBytes) * Fragmenter.OVERHEAD_BYTES : Entries.HEADER);
             if (isOverLimit(builder, future, length)) {
                 return busy(TIME_LIMIT);
             } else if (!builder.reserve(length, future instanceof Submission.OfOutcome)) {
                 return busy("inbox.limit.bytes");
             }
             long now = builder.beginsBlock() ? clock.getAsLong() : 0;
-            long seq = builder.append(future.kind(), target, payload);
+            long seq = isCut
+                    ? builder.appendFragments(target, payload, partBytes)
+                    : builder.append(future.kind(), target, payload);
             builder.outcomes.add(seq, future, now);
             if (future instanceof Submission.OfReceipt) {
                 builder.limit.accepted(seq);
@@ -239,7 +250,7 @@ public final class SubmissionQueue {
 
     private Slab[] cut(int target, ByteBuffer payload) {
         try {
-            return Fragmenter.cut(target, payload);
+            return Fragmenter.cut(target, payload, Fragmenter.partBytes(blockBytes));
         } catch (Exception | Error e) {
             largeDone(payload.remaining());
             throw e;

@@ -11,11 +11,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consort.Delivery;
 import org.consort.Outcome;
 import org.consort.host.base.wire.Entries;
+import org.consort.host.kernel.log.Reassembler;
+import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -67,6 +70,28 @@ class SubmissionQueueTest {
             seq += block.entries();
         }
         assertEquals(0, submissions.waitingEntries());
+    }
+
+    @Test
+    void while_blocks_are_small_a_message_travels_in_fragments_and_is_answered_with_the_last() {
+        byte[] message = new byte[100_000];
+        new Random(1).nextBytes(message);
+        submissions.blockBytes(8 << 10);
+        var future = submissions.submit(Entries.MESSAGE, 7, ByteBuffer.wrap(message), Delivery.ATOMIC);
+        Reassembler reassembler = new Reassembler();
+
+        Optional<Slab> whole = Optional.empty();
+        while (whole.isEmpty()) {
+            Block block = submissions.take(Delivery.ATOMIC, 0, 8 << 10).orElseThrow();
+            ByteBuffer bytes = block.slab().bytes();
+            assertTrue(block.length() < 17 << 10);
+            whole = reassembler.add(0, bytes, block.offset() + Entries.HEADER, block.length() - Entries.HEADER);
+            assertSame(
+                    whole.isPresent() ? future : null,
+                    submissions.claim(Delivery.ATOMIC, Entries.seq(bytes, block.offset()), 1)[0]);
+        }
+
+        assertEquals(ByteBuffer.wrap(message), whole.get().bytes());
     }
 
     @Test
@@ -162,6 +187,7 @@ class SubmissionQueueTest {
 
     @Test
     void a_large_message_is_cut_into_blocks_of_one_fragment_behind_what_waits() {
+        submissions.blockBytes(Block.LIMIT_BYTES);
         submit(10);
         submit(600_000);
         submit(10);
