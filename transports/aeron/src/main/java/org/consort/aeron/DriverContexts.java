@@ -49,6 +49,9 @@ final class DriverContexts {
                 .socketSndbufLength(buffer)
                 .socketRcvbufLength(buffer)
                 .initialWindowLength(window)
+                .congestControlSupplier(
+                        (id, channel, stream, session, termBytes, mtuBytes, control, source, clock, context, all) ->
+                                new CongestionWindow(Math.min(window, termBytes / 2), mtuBytes))
                 .counterValuesBufferLength(COUNTER_BYTES)
                 .clientLivenessTimeoutNs(silence)
                 .publicationUnblockTimeoutNs(2 * silence)
