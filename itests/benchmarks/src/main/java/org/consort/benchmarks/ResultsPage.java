@@ -51,7 +51,8 @@ final class ResultsPage {
             Between machines, the link is usually the limit. In the first tables, `tc tbf` limits what each member can send, and each sender tries
             to keep 8 MB outstanding. Without multicast, no protocol can deliver more than n/(n − 1) times the link's rate, or
             the link's rate if there is one sender. That limit includes the headers of TCP and IP, so about 96 % is the most that can be reached.
-            The *small write* increments a counter meanwhile.
+            The quorum protocol's leader sends everything to both followers, so it can reach only half of that.
+            The *small write* increments a counter meanwhile. All products ran without the optimizing JIT compiler here, because it would compete for the two cores.
             """;
 
     private static final String SUMMARY = """
@@ -81,10 +82,11 @@ final class ResultsPage {
             - **Uniform delivery.** Consort and Raft deliver a message only when it will survive the crash of the member
               that delivers it. JGroups' sequencers do not guarantee this, which saves them a round trip.
             - **Storage.** Unless noted, all data is in memory or in an in-memory file system. jgroups-raft writes its log
-              there without fsync, and Aeron Cluster keeps its archive there.
+              there without fsync.
             - **Hazelcast** keeps each entry on two of the three members, and does not order writes to different keys. Its locks are those of `IMap`,
               which have no fencing tokens. Consort keeps everything on all members.
-            - **Batches.** The machine's speed varies by up to a factor of two between batches, and by a fifth between runs.
+            - **Batches.** The machine's speed varies by up to a factor of two between batches, and by a fifth or more between runs.
+              Where a row has one run, a factor between 0.8 and 1.25 shows no clear difference.
             - **Idle nodes** ran with the JVM's defaults. Their figures include Consort's crash reporter, a second JVM. Resident
               memory counts the JDK's files once for each JVM, although they are shared; private memory leaves them out.
             - **JVMs.** With three members under load, each had 1 GiB of pre-touched heap and used G1. Otherwise the products ran with their defaults,
@@ -206,7 +208,10 @@ final class ResultsPage {
                             new Column("of that private, MiB", "private_mb"),
                             new Column("threads", "thread_count"));
                 case LINK, OTHER_LINK ->
-                    List.of(new Column("MB/s", "mb_s"), new Column("a small write, ms", "write_ms"), processor);
+                    List.of(
+                            new Column("MB/s", "mb_s"),
+                            new Column("a message's latency, µs", "p50_us"),
+                            new Column("a small write, ms", "write_ms"));
                 case LOSSY, LOSSY_PACED ->
                     List.of(
                             processor,
