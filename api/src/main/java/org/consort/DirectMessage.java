@@ -1,8 +1,10 @@
 package org.consort;
 
 import java.nio.ByteBuffer;
+import org.osgi.annotation.versioning.ProviderType;
 
 /** A message or request that a member has sent through a {@link Messenger}. Any thread may use it, also after the receiver has returned. */
+@ProviderType
 public interface DirectMessage {
 
     /** The error code of the {@link RejectedException} that the sender gets after {@link #reject}. */

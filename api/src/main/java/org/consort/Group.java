@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * A named set of members that share one log. Every member delivers the same entries in the same order, and views are entries of that order,
@@ -25,6 +26,7 @@ import java.util.function.Consumer;
  * {@link Outcome#of} turns both into a value. Until the node has joined, requests fail with {@link Outcome.Reason#NOT_A_MEMBER}: wait for
  * {@link #joined} first.
  */
+@ProviderType
 public interface Group extends Messenger {
 
     /** The state of a node in a group. */

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Sends messages and requests directly to members of a group. They bypass the log, so they also work while the group is
@@ -30,6 +31,7 @@ import java.util.function.Consumer;
  * do not change its position. Receivers run and futures complete on the {@linkplain Group callback thread}, unless the node has the setting
  * {@code direct.inline}.
  */
+@ProviderType
 public interface Messenger {
 
     /** The subject of a {@link Group}'s own methods. */

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import org.consort.spi.NodeFactory;
 import org.consort.spi.model.ModelFactory;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * One running Consort process. In an OSGi container nodes are created from configuration. In a plain JVM, create one like this:
@@ -17,6 +18,7 @@ import org.consort.spi.model.ModelFactory;
  * }
  * }</pre>
  */
+@ProviderType
 public interface Node extends AutoCloseable {
 
     /** The node's stable name. */

@@ -3,6 +3,7 @@ package org.consort;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * One member as the destination of direct messages. {@link Messenger} describes order, limits and threads.
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Cancelling a future does not withdraw the message.
  */
+@ProviderType
 public interface Recipient {
 
     /**

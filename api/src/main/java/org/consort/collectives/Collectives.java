@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.consort.NotExecutedException;
 import org.consort.RejectedException;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * The model for collective operations. It forms {@linkplain Communicator communicators} from members of the group.
@@ -14,6 +15,7 @@ import org.consort.RejectedException;
  * }
  * }</pre>
  */
+@ProviderType
 public interface Collectives {
 
     /** The maximum size of a communicator. */

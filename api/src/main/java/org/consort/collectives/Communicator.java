@@ -9,6 +9,7 @@ import org.consort.MemberId;
 import org.consort.Messenger;
 import org.consort.OutcomeUnknownException;
 import org.consort.RejectedException;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * A fixed set of members with ranks, which perform collective operations together, as in MPI. Every member must call the same operations in the same
@@ -28,6 +29,7 @@ import org.consort.RejectedException;
  * the order of the calls. Futures complete on the {@linkplain Group callback thread}. They have no timeout. Cancelling one, or letting it
  * {@linkplain CompletableFuture#orTimeout time out}, {@linkplain #revoke revokes} the communicator; the operation may still succeed at the others.
  */
+@ProviderType
 public interface Communicator extends AutoCloseable {
 
     /** The maximum size of one member's data in an operation, in bytes. */

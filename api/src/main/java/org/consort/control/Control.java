@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.NotExecutedException;
 import org.consort.OutcomeUnknownException;
 import org.consort.Registration;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Changes the state of many members atomically, and records all changes in one history.
@@ -22,6 +23,7 @@ import org.consort.Registration;
  * bundle is being updated, with {@link org.consort.Outcome.Reason#BUSY}. Handlers stay registered during an update too, and get a
  * {@link Handler#restore} after it.
  */
+@ProviderType
 public interface Control {
 
     /**

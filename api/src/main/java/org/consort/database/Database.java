@@ -9,6 +9,7 @@ import org.consort.ConsortException;
 import org.consort.NotExecutedException;
 import org.consort.Registration;
 import org.consort.RejectedException;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * A key-value database that is replicated at every member. Writes are ordered by the group's log, and are strictly serializable across all
@@ -26,6 +27,7 @@ import org.consort.RejectedException;
  * {@link org.consort.Outcome.Reason#BUSY}. Names of tables have 1 to 64 characters of {@code [A-Za-z0-9._-]}. Other names, and keys and
  * values that are too large, cause an {@link IllegalArgumentException}.
  */
+@ProviderType
 public interface Database {
 
     // Tables

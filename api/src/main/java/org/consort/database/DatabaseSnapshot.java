@@ -3,11 +3,13 @@ package org.consort.database;
 import java.util.List;
 import java.util.Optional;
 import org.consort.RejectedException;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * A read-only view of the database at one revision. Close it after use: while it is open, this member retains all versions that are
  * overwritten later. Thread-safe.
  */
+@ProviderType
 public interface DatabaseSnapshot extends AutoCloseable {
 
     /** Its revision: that of the last entry that it shows. */

@@ -4,11 +4,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.consort.RejectedException;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * The interface through which the body of a transaction reads and writes. Reads see one revision, plus the transaction's own writes. Writes
  * are buffered until the body returns. Use it only on the body's thread, and only until the body returns.
  */
+@ProviderType
 public interface TransactionContext {
 
     /** The revision that it reads. */

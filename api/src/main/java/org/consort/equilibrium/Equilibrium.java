@@ -7,6 +7,7 @@ import org.consort.ConsortException;
 import org.consort.NotExecutedException;
 import org.consort.Registration;
 import org.consort.RejectedException;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Lets the members of a group agree on values without a lock, and without a log entry for each change. Any member can propose a value at
@@ -30,6 +31,7 @@ import org.consort.RejectedException;
  * model's bundle is being updated. Names have 1 to 64 characters of {@code [A-Za-z0-9._-]}; for other names, methods throw
  * {@link IllegalArgumentException}.
  */
+@ProviderType
 public interface Equilibrium {
 
     /**

@@ -6,6 +6,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Reads a feature and collects its bundles. A container registers one as an OSGi service. Both methods block.
@@ -13,6 +14,7 @@ import java.util.function.Consumer;
  * <p>A bundle with the attribute {@code "file"} is read from that path, relative to the feature's document. Any other bundle is looked up
  * by its Maven coordinates: first as {@code artifactId-version.jar} next to the document, then in the node's Maven repositories.
  */
+@ProviderType
 public interface FeatureReader {
 
     /**

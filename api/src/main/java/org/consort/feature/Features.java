@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Installs, updates and removes OSGi features at all members of a group, or at none.
@@ -21,6 +22,7 @@ import java.util.function.Consumer;
  * {@linkplain #whyNotReady ready}. Get this object with {@code group.get(Features.class)}. No method blocks. The queries show this member's
  * replica, and are empty before the node has joined.
  */
+@ProviderType
 public interface Features {
 
     /** Submits a change without following its progress; see {@link #submit(FeatureChange, Consumer)}. */

@@ -7,6 +7,7 @@ import org.consort.NotExecutedException;
 import org.consort.Receipt;
 import org.consort.Registration;
 import org.consort.RejectedException;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Shared memory: regions of bytes that are replicated at every member, and changed in the order of the group's log.
@@ -55,6 +56,7 @@ import org.consort.RejectedException;
  * {@link NotExecutedException}, as they do before the node has joined. Names have 1 to 64 characters of {@code [A-Za-z0-9._-]}; other names
  * cause an {@link IllegalArgumentException}.
  */
+@ProviderType
 public interface Memory {
 
     /**

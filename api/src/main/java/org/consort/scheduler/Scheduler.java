@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.ConsortException;
 import org.consort.RejectedException;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Runs commands at the members of a group, and keeps their results for as long as the group exists.
@@ -19,6 +20,7 @@ import org.consort.RejectedException;
  * <p>The service is registered before the node has joined its group. Until {@link org.consort.Group#joined} completes, requests may fail with
  * {@link org.consort.Outcome.Reason#NOT_A_MEMBER}.
  */
+@ProviderType
 public interface Scheduler {
 
     /**

@@ -11,6 +11,7 @@ import org.consort.Registration;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ValueEncoding;
 import org.consort.spi.service.ServiceInvoker;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Makes plain objects highly available. Each replica of a service is an object at one member, and every call is an entry of the group's
@@ -31,6 +32,7 @@ import org.consort.spi.service.ServiceInvoker;
  * executed; {@link OutcomeUnknownException} if it may have been. Names of services have 1 to 64 characters of {@code [A-Za-z0-9._-]}; for
  * other names, methods throw {@link IllegalArgumentException}.
  */
+@ProviderType
 public interface Services {
 
     /** The default timeout of a proxy's blocking calls. */

@@ -4,8 +4,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.consort.Group;
 import org.consort.Registration;
+import org.osgi.annotation.versioning.ProviderType;
 
 /** Implemented by a {@link Group} whose user, such as a bundle, can end while the node stays a member. Thread-safe. */
+@ProviderType
 public interface ClientScope {
 
     /**

@@ -2,8 +2,10 @@ package org.consort.spi;
 
 import org.consort.Node;
 import org.consort.NodeSettings;
+import org.osgi.annotation.versioning.ProviderType;
 
 /** Creates nodes in a plain JVM. Implemented by the host, and found by {@link java.util.ServiceLoader}. */
+@ProviderType
 public interface NodeFactory {
 
     /** Starts a node. See {@link Node#start}. */

@@ -1,8 +1,10 @@
 package org.consort.spi.feature;
 
 import org.consort.Registration;
+import org.osgi.annotation.versioning.ProviderType;
 
 /** The side of {@link org.consort.feature.Features} that a node's OSGi framework uses. The same object implements both interfaces. */
+@ProviderType
 public interface FeatureBackend {
 
     /**

@@ -3,8 +3,10 @@ package org.consort.spi.memory;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.NotExecutedException;
+import org.osgi.annotation.versioning.ProviderType;
 
 /** The operations that a session needs. Every {@link org.consort.memory.Memory} also implements this interface. Thread-safe. */
+@ProviderType
 public interface MemoryBackend {
 
     /**

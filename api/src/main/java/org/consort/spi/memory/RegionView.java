@@ -1,5 +1,7 @@
 package org.consort.spi.memory;
 
+import org.osgi.annotation.versioning.ProviderType;
+
 /**
  * The bytes of a region at one member. One thread changes them, and any thread can read them without a lock. A read is valid
  * if nothing has changed in the meantime:
@@ -12,6 +14,7 @@ package org.consort.spi.memory;
  *
  * <p>Applications use {@link org.consort.memory.Region} instead.
  */
+@ProviderType
 public interface RegionView {
 
     /** The stamp of bytes that are no longer valid: the region was dropped, or this member has adopted another state. */

@@ -2,8 +2,10 @@ package org.consort.spi.memory;
 
 import java.util.List;
 import java.util.Optional;
+import org.osgi.annotation.versioning.ProviderType;
 
 /** The content of one log entry of a session: its writes, and optionally an atomic operation after them. */
+@ProviderType
 public interface ReleasedWrites {
 
     /** The outcome of the entry. */

@@ -3,8 +3,10 @@ package org.consort.spi.model;
 import java.nio.ByteBuffer;
 import org.consort.MemberId;
 import org.consort.spi.Slab;
+import org.osgi.annotation.versioning.ProviderType;
 
 /** A log entry or a message. Borrowed for the call: the same object is used for all entries. */
+@ProviderType
 public interface Entry {
 
     /** Index in the log; for a message outside the log, the last index delivered. */

@@ -1,6 +1,7 @@
 package org.consort.spi.model;
 
 import org.consort.spi.MemoryShare;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * A model's access to the memory budget. The numbers change over time, and members learn of a change at different moments. So they must not
@@ -8,6 +9,7 @@ import org.consort.spi.MemoryShare;
  *
  * <p>The default methods describe a model that has a {@linkplain MemoryShare#NOMINAL_HEAP_BYTES nominal heap} to itself.
  */
+@ProviderType
 public interface MemoryBudget {
 
     /** The budget of a model that runs without a host. */

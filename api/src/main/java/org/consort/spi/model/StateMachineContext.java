@@ -8,12 +8,14 @@ import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.Receipt;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * The services that the host offers to a model's state machine during one incarnation of the member. All methods may be called from any thread, and
  * none blocks. After the end of the incarnation, submissions are rejected, and answers, timers and tasks for the group's thread are dropped. Work and
  * callbacks still run.
  */
+@ProviderType
 public interface StateMachineContext {
 
     /** The API object of the group. It is the same for all incarnations. */

@@ -2,8 +2,10 @@ package org.consort.spi.protocol;
 
 import org.consort.MemberId;
 import org.consort.spi.Frame;
+import org.osgi.annotation.versioning.ProviderType;
 
 /** The context of a {@link DurableProtocol}, with its disk. Implemented by the host. Calls are on the group's thread. */
+@ProviderType
 public interface DurableContext extends ProtocolContext {
 
     /**

@@ -9,11 +9,13 @@ import org.consort.View;
 import org.consort.spi.Frame;
 import org.consort.spi.MemoryShare;
 import org.consort.spi.transport.Channel;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * The only way for a {@link Protocol} to act. Implemented by the host. Calls are on the group's thread unless a method says otherwise. The host never calls a method of the protocol from within one,
  * except for {@link Protocol#leader} and {@link Protocol#statistics}.
  */
+@ProviderType
 public interface ProtocolContext {
 
     /** Maximum size of a protocol's frame, in bytes. */

@@ -3,6 +3,7 @@ package org.consort.spi.replication;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.consort.MemberId;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * The services that the host offers to a {@link Replication} at its member. All methods must be called on the group's thread.
@@ -11,6 +12,7 @@ import org.consort.MemberId;
  * the service's state as bytes, and the operations since. Joiners and objects that are registered later get their state from these. An
  * object applies the operations later, on a worker thread.
  */
+@ProviderType
 public interface ReplicationContext {
 
     /** This member. */

@@ -3,8 +3,10 @@ package org.consort.spi.service;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.osgi.annotation.versioning.ProviderType;
 
 /** The operations that the proxy of a service needs. Every {@link org.consort.service.Services} also implements this interface. Thread-safe. */
+@ProviderType
 public interface ServiceInvoker {
 
     /**

@@ -1,6 +1,7 @@
 package org.consort.spi.transport;
 
 import org.consort.MemberId;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Authenticates the other end of a link during the transport's handshake: it must belong to the group. The transport carries the tokens and
@@ -11,6 +12,7 @@ import org.consort.MemberId;
  * {@link Accepted#confirmation}. The dialled side reveals nothing about the group, in particular no member's name, before it has checked
  * the proof. The dialling side ignores a response until it has checked the confirmation.
  */
+@ProviderType
 public interface LinkAuthenticator {
 
     /** Maximum size of a token, in bytes. A transport allocates no memory for a longer one. */
@@ -28,6 +30,7 @@ public interface LinkAuthenticator {
     Accepted accept(byte[] opening) throws Denied;
 
     /** An exchange on the dialling side. Must be used by one thread at a time. */
+    @ProviderType
     interface Dialled {
 
         /** The token that is sent with the handshake. */
@@ -55,6 +58,7 @@ public interface LinkAuthenticator {
     }
 
     /** An exchange on the dialled side. Must be used by one thread at a time. */
+    @ProviderType
     interface Accepted {
 
         /** The challenge for the dialling side. */
