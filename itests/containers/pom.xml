@@ -152,6 +152,11 @@
       <artifactId>consort-collectives</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-objects</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Reads the files for Kubernetes. -->
     <dependency>
       <groupId>org.yaml</groupId>

@@ -3,6 +3,8 @@ package org.consort.models;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import org.consort.spi.MalformedException;
 
 /**
@@ -48,12 +50,23 @@ public record SnapshotFormat(String model, int magic) {
     public <S> S read(InputStream stream, ContentReader<S> content) throws IOException {
         ByteStreamReader in = new ByteStreamReader(stream);
         try {
-            in.check(in.fields(Integer.BYTES).getInt() == magic, "it has another format or version");
+            int found = in.fields(Integer.BYTES).getInt();
+            if (found != magic) {
+                throw new IOException("the snapshot of model '" + model + "' has format '" + name(found)
+                        + "', but this version of the model reads '" + name(magic)
+                        + "': use the version that wrote it");
+            }
             S state = content.read(in);
             in.check(in.fields(Integer.BYTES).getInt() == END, "it has unexpected bytes at the end");
             return state;
         } catch (MalformedException e) {
             throw new IOException("the snapshot of model '" + model + "' is invalid: " + e.getMessage(), e);
         }
+    }
+
+    private static String name(int magic) {
+        String text =
+                new String(ByteBuffer.allocate(Integer.BYTES).putInt(magic).array(), StandardCharsets.US_ASCII);
+        return text.matches("\\p{Alnum}+") ? text : Integer.toHexString(magic);
     }
 }

@@ -171,6 +171,7 @@ final class SimNode {
             sim.end(known, how, lastMembers());
             if (out
                     && (group.stateDetail().contains("is damaged at byte")
+                            || group.stateDetail().contains("its header is damaged")
                             || group.stateDetail().contains("must not be copied"))
                     && sim.disk(process.name()).isDamaged()) {
                 sim.operatorWipes(this);

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.consort.host.base.runtime.Disk;
 import org.consort.host.base.wire.StreamFraming;
 import org.consort.host.base.wire.TailCodec;
+import org.consort.host.durable.storage.FileFormat;
 import org.consort.host.durable.storage.SnapshotFile;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.internal.Digests;
@@ -28,7 +29,7 @@ import org.consort.spi.protocol.UndeliveredTail;
  * empty part; zeros up to a multiple of 512 bytes; the SHA-256 of all that. {@code etcdctl} requires such an end.
  */
 public final class BackupFile {
-    private static final byte[] MAGIC = "Consort backup 1\n".getBytes(StandardCharsets.US_ASCII);
+    private static final FileFormat FORMAT = new FileFormat("Consort backup 1\n");
     private static final int SECTOR_BYTES = 512;
     private static final int DIGEST_BYTES = 32;
     private static final int BUFFER_BYTES = 1 << 16;
@@ -54,7 +55,7 @@ public final class BackupFile {
                     }
                 },
                 BUFFER_BYTES);
-        out.write(MAGIC);
+        out.write(FORMAT.bytes());
         StreamFraming.write(out, group.getBytes(StandardCharsets.UTF_8));
         OutputStream part = StreamFraming.to(out);
         snapshot.writeTo(part);
@@ -100,7 +101,7 @@ public final class BackupFile {
     }
 
     private static String readGroup(InputStream in) throws IOException {
-        in.skipNBytes(MAGIC.length);
+        in.skipNBytes(FORMAT.bytes().length);
         return new String(readPart(in), StandardCharsets.UTF_8);
     }
 
@@ -111,7 +112,7 @@ public final class BackupFile {
     private static void verify(Disk disk, String file) throws IOException {
         try (InputStream in = disk.open(file)) {
             byte[] piece = in.readNBytes(BUFFER_BYTES);
-            if (!Arrays.equals(MAGIC, Arrays.copyOf(piece, MAGIC.length))) {
+            if (!FORMAT.matches(file, piece)) {
                 throw new IOException(
                         file
                                 + " is not a Consort backup, or its beginning is damaged. To copy the keys of an etcd server, use 'etcdctl make-mirror'");

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import org.consort.Group.Condition.Kind;
 import org.consort.host.admission.retained.RetainedState;
 import org.consort.host.base.runtime.DiskInUseException;
+import org.consort.host.base.wire.UnknownFormatException;
 import org.consort.host.durable.storage.CorruptLogException;
 import org.consort.host.durable.storage.EpochLogFiles;
 import org.consort.host.durable.storage.LogFiles;
@@ -20,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads this node's log. A damaged log ends the member, with the reason and what to do.
+ * Reads this node's log. A log that is damaged, or has an unknown format, ends the member, with the reason and what to do.
  */
 final class LogReader {
 
@@ -69,7 +70,7 @@ final class LogReader {
             LOG.warn("CONSORT-H407 group={} member={} waits: {}", context.name(), context.self(), e.getMessage());
             context.execute(() -> context.explain(String.valueOf(e.getMessage())));
             retry(then);
-        } catch (CorruptLogException e) {
+        } catch (CorruptLogException | UnknownFormatException e) {
             LOG.error("CONSORT-H402 group={} member={} log=refused {}", context.name(), context.self(), e.getMessage());
             context.execute(() -> context.finish(End.FAILED, String.valueOf(e.getMessage())));
         } catch (IOException | RuntimeException e) {

@@ -5,6 +5,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
+import org.consort.host.base.wire.UnknownFormatException;
 
 /** A segment as it is read: the valid batches from its beginning on, and what follows them. */
 final class SegmentReader {
@@ -12,7 +13,7 @@ final class SegmentReader {
     /** {@code magic 8 | epoch log 8 | generation 8 | segment 8 | number of its first batch 8 | crc of all that 4}. */
     static final int HEADER_BYTES = 44;
 
-    private static final long MAGIC = 0x31_474F_4C_54_534E_43L;
+    private static final FileFormat FORMAT = new FileFormat("CNSTLOG1");
     private static final int CRC_AT = HEADER_BYTES - Integer.BYTES;
 
     /** Where a record is in the segment. */
@@ -34,7 +35,7 @@ final class SegmentReader {
 
     static ByteBuffer header(LogFileName name, long first) {
         ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        header.putLong(MAGIC)
+        header.put(FORMAT.bytes())
                 .putLong(name.epochLog())
                 .putLong(name.generation())
                 .putLong(name.segment())
@@ -44,9 +45,9 @@ final class SegmentReader {
     }
 
     /** Reads all valid batches from the beginning. */
-    static SegmentReader read(LogFileName name, byte[] content) {
+    static SegmentReader read(LogFileName name, byte[] content) throws UnknownFormatException {
         SegmentReader segment = new SegmentReader(content);
-        segment.begun = segment.hasHeader(name);
+        segment.begun = FORMAT.matches(name.text(), content) && segment.hasHeader(name);
         if (segment.begun) {
             segment.first = segment.bytes.getLong(HEADER_BYTES - Integer.BYTES - Long.BYTES);
             segment.end = HEADER_BYTES;
@@ -107,7 +108,6 @@ final class SegmentReader {
 
     private boolean hasHeader(LogFileName name) {
         return bytes.capacity() >= HEADER_BYTES
-                && bytes.getLong(0) == MAGIC
                 && bytes.getLong(8) == name.epochLog()
                 && bytes.getLong(16) == name.generation()
                 && bytes.getLong(24) == name.segment()

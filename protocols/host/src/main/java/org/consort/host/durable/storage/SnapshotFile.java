@@ -14,7 +14,7 @@ import org.consort.host.base.runtime.Disk;
  */
 public final class SnapshotFile {
 
-    private static final long MAGIC = 0x32_504E_53_5453_4E43L;
+    private static final FileFormat FORMAT = new FileFormat("CNSTSNP2");
     private static final int HEADER_BYTES = Long.BYTES;
     private static final int TRAILER_BYTES = Long.BYTES + Integer.BYTES;
     private static final int BUFFER_BYTES = 1 << 16;
@@ -63,10 +63,7 @@ public final class SnapshotFile {
         disk.delete(file);
         try (Disk.Appender appender = disk.create(file)) {
             Out out = new Out(appender);
-            out.write(ByteBuffer.allocate(HEADER_BYTES)
-                    .order(ByteOrder.LITTLE_ENDIAN)
-                    .putLong(MAGIC)
-                    .array());
+            out.write(FORMAT.bytes());
             content.writeTo(out);
             out.end();
             appender.force();
@@ -101,12 +98,7 @@ public final class SnapshotFile {
     public record Checked(Disk disk, String file, long bytes) {
         public <T> T read(Use<T> use) throws IOException {
             try (InputStream in = disk.open(file)) {
-                if (ByteBuffer.wrap(in.readNBytes(HEADER_BYTES))
-                                .order(ByteOrder.LITTLE_ENDIAN)
-                                .getLong()
-                        != MAGIC) {
-                    throw new IOException(file + " has the format of another version of Consort: use that version");
-                }
+                in.skipNBytes(HEADER_BYTES);
                 return use.read(new Limited(in, bytes));
             }
         }
@@ -119,6 +111,10 @@ public final class SnapshotFile {
         long total = 0;
         try (InputStream in = disk.open(file)) {
             byte[] piece = in.readNBytes(BUFFER_BYTES);
+            // First, because another version may have another checksum.
+            if (!FORMAT.matches(file, piece)) {
+                throw new CorruptLogException(disk, file, 0, "the snapshot's header is invalid");
+            }
             while (piece.length > 0) {
                 byte[] both = new byte[held.length + piece.length];
                 System.arraycopy(held, 0, both, 0, held.length);

@@ -13,6 +13,7 @@ import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.host.base.runtime.Spool;
 import org.consort.host.base.wire.StreamFraming;
+import org.consort.host.base.wire.UnknownFormatException;
 import org.consort.host.base.wire.ViewCodec;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
@@ -211,7 +212,7 @@ public final class GroupSnapshot {
     private static Head readHead(ByteReader head, InputStream in, List<String> names) throws IOException {
         int version = head.getByte();
         if (version != VERSION) {
-            throw new IOException("a snapshot of version " + version + "; this node reads version " + VERSION);
+            throw new UnknownFormatException("the snapshot", "group state " + version, "group state " + VERSION);
         }
         long epoch = head.getLong();
         long lastIndex = head.getLong();

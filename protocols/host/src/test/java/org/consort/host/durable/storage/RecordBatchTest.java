@@ -3,6 +3,7 @@ package org.consort.host.durable.storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.consort.spi.Frame;
 import org.junit.jupiter.api.Test;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class RecordBatchTest {
 
     @Test
-    void a_large_batch_needs_no_large_array_and_is_read_as_one() {
+    void a_large_batch_needs_no_large_array_and_is_read_as_one() throws IOException {
         RecordBatch batch = new RecordBatch(1);
         for (int i = 0; i < 100_000; i++) {
             batch.add(new Frame().putLong(i));
