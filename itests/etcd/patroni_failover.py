@@ -9,7 +9,7 @@ import threading
 import urllib.request
 from pathlib import Path
 
-from clusters import Consort, wait_until
+from suites.clusters import Consort, wait_until
 
 FAILOVERS = 5
 NODES = range(3)

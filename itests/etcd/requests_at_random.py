@@ -3,7 +3,7 @@ import base64
 import random
 import time
 
-from clusters import Consort, Etcd, post
+from suites.clusters import Consort, Etcd, post
 
 REQUESTS = 5000
 REVISIONS = ("revision", "create_revision", "mod_revision", "min_mod_revision", "max_mod_revision", "min_create_revision",

@@ -7,7 +7,7 @@ import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from clusters import Consort, post, wait_until
+from suites.clusters import Consort, post, wait_until
 
 CHANGES = ["quorum storage=memory", "ring", "ring --transport aeron", "quorum storage=durable", "quorum storage=durable --transport tcp"]
 WRITERS = 6

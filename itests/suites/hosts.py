@@ -1,4 +1,4 @@
-"""Three hosts in network namespaces, and an observer that asks the kernel which of them hold the service."""
+"""Hosts in network namespaces, and an observer that asks the kernel which of them hold the service."""
 import contextlib
 import os
 import signal
@@ -7,7 +7,7 @@ import threading
 import time
 from pathlib import Path
 
-from clusters import wait_until
+from suites.clusters import wait_until
 
 
 def sh(command):
@@ -76,8 +76,12 @@ class Host:
         send(signal.SIGCONT, *self.pids())
 
 
-@contextlib.contextmanager
 def three_hosts(folder):
+    return hosts_named("abc", folder)
+
+
+@contextlib.contextmanager
+def hosts_named(names, folder):
     """The caller's namespace has the switch, and is the client."""
     sh("""ip link add switch address 02:00:00:00:00:09 up type bridge mcast_snooping 0
           ip address add 10.0.0.9/24 dev switch
@@ -85,7 +89,7 @@ def three_hosts(folder):
           nft add table bridge faults
           nft 'add chain bridge faults iifnames { type filter hook prerouting priority 0; }'
           nft 'add chain bridge faults oifnames { type filter hook postrouting priority 0; }'""")
-    hosts = [Host(name, number, folder) for number, name in enumerate("abc", 1)]
+    hosts = [Host(name, number, folder) for number, name in enumerate(names, 1)]
     try:
         yield hosts
     finally:

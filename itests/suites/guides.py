@@ -14,7 +14,7 @@ import traceback
 from contextlib import contextmanager
 from pathlib import Path
 
-from clusters import Consort, Etcd, wait_until
+from suites.clusters import Consort, Etcd, wait_until
 
 ROOT = Path(__file__).resolve().parents[2]
 
