@@ -60,7 +60,7 @@ class FullLinkTest {
         "quorum, 5, 5,   20,   32000, ATOMIC,      10, 0.9,  2000",
         "quorum, 5, 5,   20,  128000, ATOMIC,      10, 0.9,  2000",
         "quorum, 7, 7,   20,   32000, ATOMIC,      10, 0.9,  2500",
-        "quorum, 3, 3,   20,  128000, RELIABLE,    10, 0.9,   500",
+        "quorum, 3, 3,   20,   32768, RELIABLE,    10, 0.9,   500",
         "ring,   7, 7,   20,  128000, ATOMIC,      10, 0.8,  1200"
     })
     void load_alone_costs_no_lock_no_leader_and_no_member(
@@ -134,13 +134,21 @@ class FullLinkTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"ring", "quorum"})
-    void a_group_that_begins_with_large_messages_keeps_its_locks_and_its_leader(String protocol) {
+    @CsvSource({
+        "ring,   128000, ATOMIC",
+        "quorum, 128000, ATOMIC",
+        "quorum, 128000, BEST_EFFORT",
+        "ring,    32768, RELIABLE",
+        "quorum,  32768, RELIABLE",
+        "quorum, 128000, RELIABLE"
+    })
+    void a_group_that_begins_with_large_messages_keeps_its_locks_and_its_leader(
+            String protocol, int size, Delivery level) {
         start(protocol, 7);
         users.forEach(user -> site.limitUplink(user.machine, 20 * MBIT));
         String before = leadersAndViews();
 
-        users.forEach(user -> user.saturate(128_000, Delivery.ATOMIC));
+        users.forEach(user -> user.saturate(size, level));
         pass(10_000);
 
         assertEquals(before, leadersAndViews());

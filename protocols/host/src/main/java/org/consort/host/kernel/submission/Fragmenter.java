@@ -17,6 +17,9 @@ final class Fragmenter {
     private static final int MIN_BYTES = 16 << 10;
     private static final int MAX_BYTES = Block.LIMIT_BYTES / 4;
 
+    /** A payload up to this size travels whole, however slow the links are. */
+    static final int NEVER_CUT_BYTES = 2 * MIN_BYTES;
+
     private Fragmenter() {}
 
     /** How much of a payload goes into each fragment while the protocol wants blocks of this size. */

@@ -119,11 +119,11 @@ public final class SubmissionQueue {
         if (length > largeLimitBytes) {
             failure = new Outcome.NotExecuted<>(
                     Reason.TOO_LARGE, length + " bytes are more than message.limit.bytes=" + largeLimitBytes);
-        } else if (length > Fragmenter.WHOLE_LIMIT_BYTES && level == Delivery.RELIABLE) {
+        } else if (level == Delivery.RELIABLE && length > Fragmenter.NEVER_CUT_BYTES) {
             // A joiner would lack the fragments from before its view, because they are not part of the state.
             failure = new Outcome.NotExecuted<>(
                     Reason.TOO_LARGE,
-                    "a RELIABLE message may have " + Fragmenter.WHOLE_LIMIT_BYTES + " bytes, but this one has " + length
+                    "a RELIABLE message may have " + Fragmenter.NEVER_CUT_BYTES + " bytes, but this one has " + length
                             + ": submit it as ATOMIC, or split it");
         } else if (length > Fragmenter.WHOLE_LIMIT_BYTES) {
             failure = addLarge(future, target, payload, level);
@@ -146,9 +146,7 @@ public final class SubmissionQueue {
             }
             BlockBuilder builder = levels[level.ordinal()];
             int partBytes = Fragmenter.partBytes(blockBytes);
-            boolean isCut = payload.remaining() > 2 * partBytes
-                    && level != Delivery.RELIABLE
-                    && future.kind() == Entries.MESSAGE;
+            boolean isCut = payload.remaining() > 2 * partBytes && future.kind() == Entries.MESSAGE;
             int length = payload.remaining()
                     + (isCut ? Fragmenter.count(payload, partBytes) * Fragmenter.OVERHEAD_BYTES : Entries.HEADER);
             if (isOverLimit(builder, future, length)) {

@@ -283,9 +283,9 @@ class SubmissionQueueTest {
     @Test
     void a_reliable_message_that_needs_fragments_is_refused() {
         assertFalse(submissions
-                .submit(Entries.MESSAGE, 7, ByteBuffer.allocate(128 << 10), Delivery.RELIABLE)
+                .submit(Entries.MESSAGE, 7, ByteBuffer.allocate(32 << 10), Delivery.RELIABLE)
                 .isDone());
-        var larger = submissions.submit(Entries.MESSAGE, 7, ByteBuffer.allocate((128 << 10) + 1), Delivery.RELIABLE);
+        var larger = submissions.submit(Entries.MESSAGE, 7, ByteBuffer.allocate((32 << 10) + 1), Delivery.RELIABLE);
 
         assertTrue(larger.isDone());
         assertEquals(Outcome.Reason.TOO_LARGE, ((Outcome.NotExecuted<?>) larger.join()).reason());
