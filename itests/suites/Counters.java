@@ -103,6 +103,7 @@ public final class Counters implements BundleActivator {
 
     private long execute(String[] request) throws Exception {
         switch (request[0]) {
+            case "ping" -> {}
             case "heap" -> {
                 System.gc();
                 return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();

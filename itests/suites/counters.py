@@ -46,7 +46,7 @@ class Container:
 
     def start(self):
         self.host.start("start", self.command("start --wait 100s"))
-        wait_until(f"{self.name} runs", lambda: self.ask("leak 0")[0] == "ok")
+        wait_until(f"{self.name} runs", lambda: self.ask("ping")[0] == "ok")
 
     def await_health(self):
         self.run("status --wait 100s")
@@ -95,11 +95,12 @@ class Client(threading.Thread):
         self.containers, self.group, self.kind = containers, group, kind
         self.bounds = [[0, 0]]
         self.outcomes, self.latencies, self.violations = collections.Counter(), [], []
-        self.last_failure, self.stopping = None, threading.Event()
+        self.last_failure, self.stopping, self.writing = None, threading.Event(), threading.Lock()
 
     def run(self):
         while not self.stopping.wait(self.PAUSE_SECONDS):
-            self.add(random.choice(self.containers))
+            with self.writing:
+                self.add(random.choice(self.containers))
             self.read(random.choice(self.containers), random.choice([len(self.bounds) - 1, random.randrange(len(self.bounds))]))
 
     def add(self, container):
@@ -145,6 +146,14 @@ class Deployment:
                 raise AssertionError(f"{error}: {client.last_failure}") from None
         self.check()
 
+    @contextlib.contextmanager
+    def without_writes(self):
+        """For actions that may lose the latest writes."""
+        with contextlib.ExitStack() as paused:
+            for client in self.clients:
+                paused.enter_context(client.writing)
+            yield
+
     def check(self):
         violations = [violation for client in self.clients for violation in client.violations]
         assert not violations, "\n".join(violations[:10])
@@ -156,12 +165,16 @@ class Deployment:
             client.stopping.set()
         for client in self.clients:
             client.join()
+        self.read_all()
+        outcomes = sum((client.outcomes for client in self.clients), collections.Counter())
+        return f"{outcomes['ok']} writes acknowledged, {outcomes['refused']} refused, {outcomes['unknown']} unknown; none lost or repeated"
+
+    def read_all(self):
+        for client in self.clients:
             for container in self.containers:
                 for slot in range(len(client.bounds)):
                     wait_until(f"{client.name} reads at {container.name}", lambda: client.read(container, slot))
         self.check()
-        outcomes = sum((client.outcomes for client in self.clients), collections.Counter())
-        return f"{outcomes['ok']} writes acknowledged, {outcomes['refused']} refused, {outcomes['unknown']} unknown; none lost or repeated"
 
 
 def build_counters(distribution, folder):

@@ -76,10 +76,6 @@ class Host:
         send(signal.SIGCONT, *self.pids())
 
 
-def three_hosts(folder):
-    return hosts_named("abc", folder)
-
-
 @contextlib.contextmanager
 def hosts_named(names, folder):
     """The caller's namespace has the switch, and is the client."""
