@@ -73,7 +73,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     private static final long RETRY_NANOS = 100_000_000L;
 
-    private final GroupContext host;
+    private final GroupContext groupContext;
     private final GroupStatus status;
     private final RetainedState retained;
     private final StateRescue rescue;
@@ -106,50 +106,50 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
      *
      * @throws IllegalArgumentException if a model refuses its settings
      */
-    HostedGroup(GroupContext host, Consumer<HostedGroup> whenLeft) {
-        this.host = host;
-        this.status = host.status();
-        this.rescue = new StateRescue(host);
-        this.retained = new RetainedState(host, rescue::saveRetained);
+    HostedGroup(GroupContext groupContext, Consumer<HostedGroup> whenLeft) {
+        this.groupContext = groupContext;
+        this.status = groupContext.status();
+        this.rescue = new StateRescue(groupContext);
+        this.retained = new RetainedState(groupContext, rescue::saveRetained);
         this.whenLeft = whenLeft;
-        this.hangs = new HangDetector(name(), host.settings().timing().suspicionNanos());
-        this.ejections = host.settings().rejoinBackoff();
+        this.hangs = new HangDetector(name(), groupContext.settings().timing().suspicionNanos());
+        this.ejections = groupContext.settings().rejoinBackoff();
         this.left = callbacks().future();
         this.grace = new LeaveGrace(
                 name(),
-                host.environment(),
-                Duration.ofNanos(host.settings().timing().leaveGraceNanos()));
-        this.seeds = host.requestedSettings().seeds();
+                groupContext.environment(),
+                Duration.ofNanos(groupContext.settings().timing().leaveGraceNanos()));
+        this.seeds = groupContext.requestedSettings().seeds();
         try {
             this.models = GroupModels.of(
-                    host.modules().takeAbstractions(),
-                    new Settings("group " + name(), host.requestedSettings().settings()),
+                    groupContext.modules().takeAbstractions(),
+                    new Settings("group " + name(), groupContext.requestedSettings().settings()),
                     this);
             retained.resume();
         } catch (RuntimeException e) {
-            host.executors().close();
+            groupContext.executors().close();
             throw e;
         }
-        this.updates = new BundleUpdates(host, models, retained, () -> local().map(LocalMember::updates));
+        this.updates = new BundleUpdates(groupContext, models, retained, () -> local().map(LocalMember::updates));
     }
 
     /** Starts the first member. */
     void begin() {
         rescue.list();
-        host.modules()
-                .protocol(host.requestedSettings().protocol())
-                .ifPresent(factory -> JvmWarmup.start(factory, host.environment()));
+        groupContext.modules()
+                .protocol(groupContext.requestedSettings().protocol())
+                .ifPresent(factory -> JvmWarmup.start(factory, groupContext.environment()));
         if (JoinReminder.isNeeded()) {
-            new JoinReminder(this, host.environment(), System.err).begin();
+            new JoinReminder(this, groupContext.environment(), System.err).begin();
         }
-        var unused = status.joined().thenRun(() -> JvmWarmup.startAll(host.modules(), host.environment()));
+        var unused = status.joined().thenRun(() -> JvmWarmup.startAll(groupContext.modules(), groupContext.environment()));
         openMember(List.of());
     }
 
     private void checkForHang(LocalMember member, HangDetector detector) {
         // Rounded, so that the checks of many groups wake the thread together.
         long earlyNanos = Math.floorMod(member.context().now(), HangDetector.INTERVAL_NANOS / 8);
-        host.environment().after(HangDetector.INTERVAL_NANOS - earlyNanos, () -> {
+        groupContext.environment().after(HangDetector.INTERVAL_NANOS - earlyNanos, () -> {
             if (local == member) {
                 detector.check(member.context().guard(), member::threadStack, member::abandonThread);
                 checkForHang(member, detector);
@@ -176,19 +176,19 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         }
         String on = status.transport();
         try {
-            Transport over = host.modules().transport(on);
+            Transport over = groupContext.modules().transport(on);
             TransportAddress own = new TransportAddress(on, over.address());
             over.open(
-                    host.channelRequest(self()),
-                    new CrossThreadHandler(new MemberChannelHandler(host, this, own, learned)));
+                    groupContext.channelRequest(self()),
+                    new CrossThreadHandler(new MemberChannelHandler(groupContext, this, own, learned)));
         } catch (RuntimeException e) {
-            if (!host.modules().openTransports(SecurityLevel.security(on)).containsKey(on)) {
-                status.setTransport(host.path());
+            if (!groupContext.modules().openTransports(SecurityLevel.security(on)).containsKey(on)) {
+                status.setTransport(groupContext.path());
             }
             // Most often, the channel of the previous incarnation is not quite closed yet.
             status.state(State.JOINING, "the transport can't open a channel: " + e.getMessage() + "; trying again");
             LOG.info("group={} member={} can't open a channel, retrying: {}", name(), self(), e.toString());
-            host.environment().after(RETRY_NANOS, () -> openMember(learned));
+            groupContext.environment().after(RETRY_NANOS, () -> openMember(learned));
         }
     }
 
@@ -207,7 +207,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     @Override
     public void memberCreated(LocalMember begun) {
         local = begun;
-        if (host.environment().mayBlock()) {
+        if (groupContext.environment().mayBlock()) {
             checkForHang(begun, hangs);
         }
         if (request() != Request.NONE) {
@@ -224,16 +224,16 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         if (hangs.hang().isPresent()) {
             status.state(State.JOINING, why);
         }
-        hangs = new HangDetector(name(), host.settings().timing().suspicionNanos());
+        hangs = new HangDetector(name(), groupContext.settings().timing().suspicionNanos());
         stackRequests.giveUp(why);
         switch (end) {
             case LEFT -> end(why);
             case FAILED -> end(why + ". This node stays out of the group until it is restarted, or joins again");
             case EXCLUDED -> {
-                host.exclusions().recordFailure(self().name(), nowNanos);
+                groupContext.exclusions().recordFailure(self().name(), nowNanos);
                 rejoin(why, learned, 0);
             }
-            case DIVERGED, RENEWED, MOVED -> rejoin(why, learned, 0);
+            case DIVERGED, MUST_REJOIN, MOVED -> rejoin(why, learned, 0);
             case EJECTED, PROTOCOL_FAILED -> {
                 ejections.recordFailure(self().name(), nowNanos);
                 rejoin(why, learned, ejections.waitNanos(self().name(), nowNanos));
@@ -242,12 +242,12 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     }
 
     private void rejoin(String why, List<String> learned, long waitNanos) {
-        host.counters().add(Count.REJOINS);
+        groupContext.counters().add(Count.REJOINS);
         status.reincarnate(nextIdentity(
-                self().name(), Math.max(host.notes().latestIncarnation(), self().incarnation()), host.environment()));
+                self().name(), Math.max(groupContext.notes().latestIncarnation(), self().incarnation()), groupContext.environment()));
         String when = waitNanos == 0 ? "" : " in " + waitNanos / 1_000_000 + " ms, because this keeps happening";
         status.state(State.JOINING, why + "; rejoining as " + self() + when);
-        host.environment().after(waitNanos, () -> openMember(learned));
+        groupContext.environment().after(waitNanos, () -> openMember(learned));
     }
 
     private void abandon(String why) {
@@ -272,18 +272,18 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
             saved = retained.suspend(rescue::takePending);
         }
         retained.discard();
-        host.memory().close();
+        groupContext.memory().close();
         whenLeft.accept(this);
         var unused = saved.thenRun(() -> closeFiles(why));
     }
 
     private void closeFiles(String why) {
         // Another node with this name can open the files when the last one is written.
-        host.executors().storage().execute(() -> {
-            host.disk().close();
+        groupContext.executors().storage().execute(() -> {
+            groupContext.disk().close();
             filesClosed.complete(null);
         });
-        host.executors()
+        groupContext.executors()
                 .storage()
                 .execute(() -> callbacks().execute(() -> {
                     status.joined()
@@ -294,7 +294,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
                         var unused = rescue.written().thenRun(rescue::giveUp);
                     }
                     // A node that has failed keeps trying to write its rescue file.
-                    var unused = rescue.settled().thenRun(host.executors()::close);
+                    var unused = rescue.settled().thenRun(groupContext.executors()::close);
                 }));
     }
 
@@ -340,16 +340,16 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     /** How long leaving may take at most. */
     long leaveLimitNanos() {
-        return host.settings().timing().leaveGraceNanos() + stopLimitNanos();
+        return groupContext.settings().timing().leaveGraceNanos() + stopLimitNanos();
     }
 
     private long stopLimitNanos() {
-        long limit = host.settings().timing().leaveNanos();
+        long limit = groupContext.settings().timing().leaveNanos();
         return limit + limit / 4;
     }
 
     private Callbacks callbacks() {
-        return host.executors().callbacks();
+        return groupContext.executors().callbacks();
     }
 
     /** Whether a callback of this group calls this method. */
@@ -361,7 +361,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     @Override
     public String name() {
-        return host.requestedSettings().name();
+        return groupContext.requestedSettings().name();
     }
 
     @Override
@@ -419,7 +419,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
                 retained.isOnlyInMemory()
                         || rescue.isPending()
                         || member.filter(LocalMember::hasLastCopy).isPresent(),
-                Duration.ofNanos(host.settings().timing().suspicionNanos()),
+                Duration.ofNanos(groupContext.settings().timing().suspicionNanos()),
                 member.map(LocalMember::threadSilence).orElse(Duration.ZERO)));
     }
 
@@ -508,7 +508,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     @Override
     public long random() {
-        return host.environment().random();
+        return groupContext.environment().random();
     }
 
     @Override
@@ -542,7 +542,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     }
 
     GroupContext context() {
-        return host;
+        return groupContext;
     }
 
     BundleUpdates updates() {
@@ -556,7 +556,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     @Override
     public Map<String, String> statistics() {
         Map<String, String> all = new TreeMap<>();
-        host.describe(all);
+        groupContext.describe(all);
         local().ifPresent(member -> member.describe(all));
         all.put("retained.index", String.valueOf(retained.index()));
         Status now = status();
@@ -567,7 +567,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     @Override
     public boolean isOperator(String member) {
-        return host.security().mayChange(member);
+        return groupContext.security().mayChange(member);
     }
 
     @Override
@@ -620,7 +620,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
             of.context().execute(() -> how.accept(of));
         }
         // The transport may have been removed together with the thread that would leave gracefully.
-        host.environment().after(stopLimitNanos(), () -> abandon("left without a response from the group's thread"));
+        groupContext.environment().after(stopLimitNanos(), () -> abandon("left without a response from the group's thread"));
         return left.copy();
     }
 }

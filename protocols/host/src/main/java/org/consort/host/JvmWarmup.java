@@ -146,10 +146,10 @@ final class JvmWarmup {
 
     private void submit() {
         for (WarmupMember member : warmupMembers) {
-            Protocol machine = member.epochs.machine();
-            if (member.index != dead && machine != null && machine.accepts()) {
+            Protocol protocol = member.epochs.protocolOrNull();
+            if (member.index != dead && protocol != null && protocol.accepts()) {
                 Slab slab = Slab.of(ByteBuffer.allocate(BLOCK_BYTES));
-                machine.submit(new Block(member.index, Delivery.ATOMIC, 1, slab, 0, BLOCK_BYTES));
+                protocol.submit(new Block(member.index, Delivery.ATOMIC, 1, slab, 0, BLOCK_BYTES));
                 slab.release();
             }
         }
@@ -196,7 +196,7 @@ final class JvmWarmup {
     private void receive(Sent sent) {
         Slab frame = sent.frame();
         MemberId from = warmupMembers[sent.from()].id;
-        Protocol to = warmupMembers[sent.to()].epochs.machine(
+        Protocol to = warmupMembers[sent.to()].epochs.protocolFor(
                 new FrameOrigin(from, frame.bytes().getInt(1), stack.path()));
         if (to != null && sent.to() != dead) {
             int length = frame.bytes().capacity() - FrameKind.HEADER;

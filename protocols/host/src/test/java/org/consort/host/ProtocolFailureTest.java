@@ -363,7 +363,7 @@ class ProtocolFailureTest {
                         }
                         try {
                             boolean isForDisk = method.getDeclaringClass() == DurableProtocol.class;
-                            return method.invoke(isForDisk ? new ProtocolStandIn.Machine() : sound, arguments);
+                            return method.invoke(isForDisk ? new ProtocolStandIn.Instance() : sound, arguments);
                         } catch (InvocationTargetException e) {
                             throw e.getCause();
                         }

@@ -216,7 +216,7 @@ final class Ending {
                 && parts.applier.isApplying()
                 && state.machines().missingModel().isPresent()) {
             // The group has added a model during the transfer, and refuses this node until it has that too.
-            return End.RENEWED;
+            return End.MUST_REJOIN;
         }
         return protocolFailure.isPresent() && !parts.applier.isApplying() ? End.PROTOCOL_FAILED : End.FAILED;
     }
@@ -231,7 +231,7 @@ final class Ending {
     /** Ends this member in place of its thread, or completes the end in which that thread hangs. Watchdog. */
     void threadLost(String why) {
         context.guard().close();
-        finish(protocolFailure.isPresent() || parts.applier.isApplying() ? End.FAILED : End.RENEWED, why);
+        finish(protocolFailure.isPresent() || parts.applier.isApplying() ? End.FAILED : End.MUST_REJOIN, why);
         runClosingSteps();
     }
 }

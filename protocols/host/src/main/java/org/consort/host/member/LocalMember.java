@@ -61,9 +61,9 @@ public final class LocalMember {
     private final Map<Phase, Role> roles = new EnumMap<>(Phase.class);
 
     /** @param learned addresses at which earlier incarnations have met the group */
-    LocalMember(GroupContext host, Owner owner, NetworkPath path, Collection<String> learned) {
+    LocalMember(GroupContext groupContext, Owner owner, NetworkPath path, Collection<String> learned) {
         this.owner = owner;
-        parts = new Parts(host, owner, path, learned, new Upcalls(this));
+        parts = new Parts(groupContext, owner, path, learned, new Upcalls(this));
         context = parts.context;
         ending = new Ending(parts, owner);
         links = new LinkEvents(

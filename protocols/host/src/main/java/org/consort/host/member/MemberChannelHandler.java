@@ -28,7 +28,7 @@ public final class MemberChannelHandler implements ChannelHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberChannelHandler.class);
 
-    private final GroupContext host;
+    private final GroupContext groupContext;
 
     private final LocalMember.Owner owner;
     private final MemberId self;
@@ -39,10 +39,10 @@ public final class MemberChannelHandler implements ChannelHandler {
 
     /** Starts a member when the channel is open. */
     public MemberChannelHandler(
-            GroupContext host, LocalMember.Owner owner, TransportAddress own, Collection<String> learned) {
-        this.host = host;
+            GroupContext groupContext, LocalMember.Owner owner, TransportAddress own, Collection<String> learned) {
+        this.groupContext = groupContext;
         this.owner = owner;
-        this.self = host.status().self();
+        this.self = groupContext.status().self();
         this.own = own;
         this.learned = learned;
     }
@@ -73,13 +73,13 @@ public final class MemberChannelHandler implements ChannelHandler {
 
     private void begin(Channel channel) {
         try {
-            LocalMember begun = new LocalMember(host, owner, pathOver(channel), learned);
+            LocalMember begun = new LocalMember(groupContext, owner, pathOver(channel), learned);
             local = begun;
             begun.start();
         } catch (Exception | Error e) {
             LOG.error(
                     "CONSORT-H106 group={} member={} failed to start",
-                    host.requestedSettings().name(),
+                    groupContext.requestedSettings().name(),
                     self,
                     e);
             channel.close();
@@ -97,7 +97,7 @@ public final class MemberChannelHandler implements ChannelHandler {
         try {
             to.frames.dispatch(from, on, slab, offset, length);
         } catch (MalformedException e) {
-            host.counters().add(Count.FRAMES_BAD);
+            groupContext.counters().add(Count.FRAMES_BAD);
             LOG.debug("group={} from={} bad frame: {}", to.context().name(), from, e.getMessage());
         } catch (Exception | Error e) {
             to.context().fail("a frame", e);
@@ -195,11 +195,11 @@ public final class MemberChannelHandler implements ChannelHandler {
         String why = "a thread of transport '" + own.transport() + "' hangs, and was replaced";
         LocalMember of = local;
         if (of == null) {
-            owner.ended(End.RENEWED, why, List.copyOf(learned), 0);
+            owner.ended(End.MUST_REJOIN, why, List.copyOf(learned), 0);
         } else if (path != null && of.context().executor().isOn(path.channel.thread())) {
             of.threadLost(why);
         } else {
-            of.context().execute(() -> of.context().finish(End.RENEWED, why));
+            of.context().execute(() -> of.context().finish(End.MUST_REJOIN, why));
         }
     }
 
@@ -217,7 +217,7 @@ public final class MemberChannelHandler implements ChannelHandler {
             event.to(to);
             to.dutyCycle.end();
         } catch (MalformedException e) {
-            host.counters().add(Count.FRAMES_BAD);
+            groupContext.counters().add(Count.FRAMES_BAD);
         } catch (Exception | Error e) {
             to.context().fail(what, e);
         }

@@ -113,20 +113,20 @@ final class Parts {
     final StatusReporter reporter;
 
     /** @param learned addresses at which earlier incarnations have met the group */
-    Parts(GroupContext host, MemberOwner owner, NetworkPath path, Collection<String> learned, Calls upcalls) {
+    Parts(GroupContext groupContext, MemberOwner owner, NetworkPath path, Collection<String> learned, Calls upcalls) {
         retained = owner.retained();
-        HostSettings.Timing timing = host.settings().timing();
-        HostSettings.Bounds bounds = host.settings().bounds();
+        HostSettings.Timing timing = groupContext.settings().timing();
+        HostSettings.Bounds bounds = groupContext.settings().bounds();
         tickNanos = Math.max(1, Math.min(timing.heartbeatNanos(), timing.joinRetryNanos()) / 2);
 
         // The member itself, and its links.
-        context = new MemberContext(host, host.status().self(), path, upcalls);
+        context = new MemberContext(groupContext, groupContext.status().self(), path, upcalls);
         submissions = new SubmissionQueue(
-                bounds.submissions().bytes(host.memory()),
+                bounds.submissions().bytes(groupContext.memory()),
                 bounds.messageBytes(),
                 "this node is not in the group yet",
                 context.executor()::wake,
-                host.executors().callbacks().waitCheck());
+                groupContext.executors().callbacks().waitCheck());
         silence = new SilenceDetector(timing.suspicionNanos(), tickNanos, this::suspicionChanged);
         peers = new Peers(path, context.self(), timing.suspicionNanos(), silence);
         paths = new NetworkPaths(context, peers, upcalls, path);
@@ -135,14 +135,14 @@ final class Parts {
         detector = new FailureDetector(context, peers, sender, silence);
 
         // The log, and the protocols that order it.
-        applier = new LogApplier(context.self(), submissions, host, upcalls);
+        applier = new LogApplier(context.self(), submissions, groupContext, upcalls);
         storage = new LogStorage(context, this::snapshotStored);
         epochs = new Epochs(context.self(), upcalls, context.guard());
         pacer = new SubmissionPacer(3 * timing.heartbeatNanos());
         driver = new ProtocolDriver(context, epochs, peers, detector, submissions, pacer);
         state = new GroupState(
                 context, applier, epochs, paths, storage, new MissingMembers(peers), this::updatingModel);
-        pauses = new PauseMeter(context.name(), host.counters().pauses()::add);
+        pauses = new PauseMeter(context.name(), groupContext.counters().pauses()::add);
         reads = new LinearizableReads(context, state, epochs, submissions);
         votes = new VoteAnswers(context, state, epochs, submissions);
         backpressure = new Backpressure(context, peers, sender, submissions, pacer);
@@ -195,8 +195,8 @@ final class Parts {
         statistics = new MemberStatistics(context, state, peers, sender, detector, silence, response, epochs);
         reporter = new StatusReporter(context, state, orderingWatchdog, this::stallAdvice);
 
-        submissions.timed(context::now, host.counters().latencies()::add);
-        submissions.budget(host.memory()::messageBytes, host.memory()::outgoingBytes);
+        submissions.timed(context::now, groupContext.counters().latencies()::add);
+        submissions.budget(groupContext.memory()::messageBytes, groupContext.memory()::outgoingBytes);
         subscribe();
     }
 

@@ -167,7 +167,7 @@ final class SelfFencing implements MembershipListener {
         }
         state.fence(servesUntilNanos, why);
         if (isDenied && nowNanos - joinedNanos >= listing.leaseNanos()) {
-            context.finish(End.RENEWED, why);
+            context.finish(End.MUST_REJOIN, why);
         }
     }
 }

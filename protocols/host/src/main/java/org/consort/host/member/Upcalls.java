@@ -189,9 +189,9 @@ final class Upcalls implements Parts.Calls {
     }
 
     @Override
-    public Optional<RecordLog> openLog(ResolvedStack on, Protocol machine, boolean continues) {
+    public Optional<RecordLog> openLog(ResolvedStack on, Protocol protocol, boolean continues) {
         return parts().storage
-                .open(on.factory(), on.settings(), machine, continues)
+                .open(on.factory(), on.settings(), protocol, continues)
                 .map(RecordLog.class::cast);
     }
 

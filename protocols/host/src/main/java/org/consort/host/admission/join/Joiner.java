@@ -187,12 +187,12 @@ public final class Joiner {
             }
             case WAIT -> {
                 seed.get().update(Status.TURNED_AWAY, "wait: " + response.why());
-                seed.get().round = response.number();
+                seed.get().round = response.roundOrIncarnation();
             }
             case REFUSED -> seed.get().refuse("refused: " + response.why());
             case RENEW -> {
-                context.notes().noteIncarnation(response.number());
-                context.finish(End.RENEWED, response.why());
+                context.notes().noteIncarnation(response.roundOrIncarnation());
+                context.finish(End.MUST_REJOIN, response.why());
             }
             case ELSEWHERE -> redirected(seed.get(), response);
             case ACCEPTED -> accepted(from, response);
@@ -334,7 +334,7 @@ public final class Joiner {
             boolean isDoubted = decision.action() == Action.WAIT && !doubt.isEmpty();
             keepSearching(isDoubted ? new Decision(Action.WAIT, "", doubt) : decision, nowNanos);
         } else if (models.isUsed()) {
-            context.finish(End.RENEWED, "the group whose state this node was restoring is gone");
+            context.finish(End.MUST_REJOIN, "the group whose state this node was restoring is gone");
         } else if (context.notes().hasBackup()) {
             backup.found();
         } else {
@@ -511,7 +511,7 @@ public final class Joiner {
         }
         // The sponsor may still serve. With a new incarnation, founders wait for this node from the beginning.
         if (mayBeInView || recovery.hasLog() || search.listing().isEnabled()) {
-            context.finish(End.RENEWED, why);
+            context.finish(End.MUST_REJOIN, why);
         }
     }
 

@@ -82,7 +82,7 @@ final class RetainedStateRestart {
         retained.makeRoom();
         models.restore(retained::restore, this::restored, e -> {
             retained.abandon();
-            context.finish(End.RENEWED, "the retained state can't be restored: " + e);
+            context.finish(End.MUST_REJOIN, "the retained state can't be restored: " + e);
         });
     }
 
@@ -177,7 +177,7 @@ final class RetainedStateRestart {
         } catch (RuntimeException | Error e) {
             LOG.warn("CONSORT-H308 group={} the protocol's undelivered entries can't be applied", context.name(), e);
             retained.dropTail(search.seeds().copies().values());
-            context.finish(End.RENEWED, "the undelivered entries can't be applied: " + e);
+            context.finish(End.MUST_REJOIN, "the undelivered entries can't be applied: " + e);
         }
         return context.isJoining();
     }

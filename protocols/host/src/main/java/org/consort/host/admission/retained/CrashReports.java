@@ -192,7 +192,7 @@ public final class CrashReports implements MembershipListener {
         }
         if (!context.self().succeeds(before)) {
             context.notes().noteIncarnation(before.incarnation());
-            context.finish(End.RENEWED, "the clock of this node was set back since its last start");
+            context.finish(End.MUST_REJOIN, "the clock of this node was set back since its last start");
             return;
         }
         // So the nodes of one machine can stop and start one after the other.

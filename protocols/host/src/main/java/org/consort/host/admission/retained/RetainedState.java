@@ -45,7 +45,7 @@ public final class RetainedState {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetainedState.class);
 
-    private final GroupContext host;
+    private final GroupContext groupContext;
     private final Consumer<LocalSnapshot> rescue;
     private volatile long index;
     private volatile long line;
@@ -82,8 +82,8 @@ public final class RetainedState {
     private boolean wasSuspended;
 
     /** @param rescue writes a copy to a file */
-    public RetainedState(GroupContext host, Consumer<LocalSnapshot> rescue) {
-        this.host = host;
+    public RetainedState(GroupContext groupContext, Consumer<LocalSnapshot> rescue) {
+        this.groupContext = groupContext;
         this.rescue = rescue;
     }
 
@@ -94,7 +94,7 @@ public final class RetainedState {
 
     /** Whether this node has entries that it could not read from a log. Any thread. */
     public boolean isOnlyInMemory() {
-        return index > 0 || isSpare && host.isLogUnreadable(protocol);
+        return index > 0 || isSpare && groupContext.isLogUnreadable(protocol);
     }
 
     /** The type of the protocol that the group ran on when the state was retained. */
@@ -137,7 +137,7 @@ public final class RetainedState {
      * the group or continues alone.
      */
     public Set<String> mayHaveState() {
-        Set<String> names = new TreeSet<>(host.notes().others());
+        Set<String> names = new TreeSet<>(groupContext.notes().others());
         names.addAll(others);
         return names;
     }
@@ -200,7 +200,7 @@ public final class RetainedState {
         close();
         isSpare = asSpare;
         LocalSnapshot taken =
-                new LocalSnapshot(of.head(), host.executors().transfer(), directory(), fallbackBytes(), this::failed);
+                new LocalSnapshot(of.head(), groupContext.executors().transfer(), directory(), fallbackBytes(), this::failed);
         copy = taken;
         isRescued = false;
         position = of.isComplete() ? of.position() : LogPosition.NONE;
@@ -209,11 +209,11 @@ public final class RetainedState {
     }
 
     private DataDirectory directory() {
-        return host.environment().dataDirectory().unrestricted();
+        return groupContext.environment().dataDirectory().unrestricted();
     }
 
     private long fallbackBytes() {
-        return MemoryShare.STATE.of(host.environment().heapBytes());
+        return MemoryShare.STATE.of(groupContext.environment().heapBytes());
     }
 
     private void failed(@Nullable LocalSnapshot lost, Throwable why) {
@@ -223,7 +223,7 @@ public final class RetainedState {
             position = LogPosition.NONE;
             LOG.warn(
                     "CONSORT-H305 group={} this node can't retain the group's state while it rejoins: {}",
-                    host.requestedSettings().name(),
+                    groupContext.requestedSettings().name(),
                     why.toString());
         }
     }
@@ -308,7 +308,7 @@ public final class RetainedState {
     public CompletableFuture<Void> detachFromModels() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         spool();
-        if (copy == null || !host.executors().transfer().offer(() -> done.complete(null))) {
+        if (copy == null || !groupContext.executors().transfer().offer(() -> done.complete(null))) {
             done.complete(null);
         }
         return done;
@@ -348,9 +348,9 @@ public final class RetainedState {
                     Set<LocalSnapshot> toRescue = new LinkedHashSet<>(unsaved.get());
                     // Nobody may continue with a copy that lacks a model.
                     kept.filter(each -> !each.isComplete()).ifPresent(toRescue::add);
-                    new SuspendedState(kept.filter(LocalSnapshot::isComplete), notes.toBytes(), toRescue).put(host);
+                    new SuspendedState(kept.filter(LocalSnapshot::isComplete), notes.toBytes(), toRescue).put(groupContext);
                 },
-                host.executors().transfer());
+                groupContext.executors().transfer());
     }
 
     /**
@@ -359,7 +359,7 @@ public final class RetainedState {
      * @throws IllegalStateException if this version of the host can't read it. It is kept then
      */
     public void resume() {
-        SuspendedState.take(host).ifPresent(left -> {
+        SuspendedState.take(groupContext).ifPresent(left -> {
             left.retained().ifPresent(kept -> adopt(ByteReader.of(left.notes()), kept));
             for (LocalSnapshot each : left.unsaved()) {
                 rescue.accept(each);
@@ -388,9 +388,9 @@ public final class RetainedState {
         copy = kept;
         wasSuspended = true;
         // In case the last view can't be read.
-        host.notes()
-                .wasWith(others.isEmpty() ? List.of(host.status().self().name()) : List.copyOf(new TreeSet<>(others)));
-        LOG.info("group={} retained=found index={}", host.requestedSettings().name(), index);
+        groupContext.notes()
+                .wasWith(others.isEmpty() ? List.of(groupContext.status().self().name()) : List.copyOf(new TreeSet<>(others)));
+        LOG.info("group={} retained=found index={}", groupContext.requestedSettings().name(), index);
     }
 
     /** Whether the state is that of a suspended node. The other nodes may then be suspended too, with newer state. */
@@ -476,9 +476,9 @@ public final class RetainedState {
         String told = report;
         if (!told.isEmpty()) {
             report = "";
-            host.executors()
+            groupContext.executors()
                     .records()
-                    .execute(() -> host.environment().crashReporter().remove(told));
+                    .execute(() -> groupContext.environment().crashReporter().remove(told));
         }
         close();
     }

@@ -24,8 +24,8 @@ record SuspendedState(Optional<LocalSnapshot> retained, byte[] notes, Set<LocalS
     private static final int FORMAT = 1;
 
     /** Transfer executor. */
-    void put(GroupContext host) {
-        String group = host.requestedSettings().name();
+    void put(GroupContext groupContext) {
+        String group = groupContext.requestedSettings().name();
         Set<LocalSnapshot> all = new LinkedHashSet<>(unsaved);
         retained.ifPresent(all::add);
         List<List<?>> copies = new ArrayList<>();
@@ -41,20 +41,20 @@ record SuspendedState(Optional<LocalSnapshot> retained, byte[] notes, Set<LocalS
             }
         }
         if (!copies.isEmpty()) {
-            host.environment().suspendedGroups().put(group, List.of(FORMAT, notes, copies));
+            groupContext.environment().suspendedGroups().put(group, List.of(FORMAT, notes, copies));
         }
     }
 
-    static Optional<SuspendedState> take(GroupContext host) {
-        String group = host.requestedSettings().name();
+    static Optional<SuspendedState> take(GroupContext groupContext) {
+        String group = groupContext.requestedSettings().name();
         Optional<SuspendedState> found = Optional.ofNullable(
-                        host.environment().suspendedGroups().get(group))
-                .map(parts -> read(parts, host));
-        host.environment().suspendedGroups().remove(group);
+                        groupContext.environment().suspendedGroups().get(group))
+                .map(parts -> read(parts, groupContext));
+        groupContext.environment().suspendedGroups().remove(group);
         return found;
     }
 
-    private static SuspendedState read(List<?> parts, GroupContext host) {
+    private static SuspendedState read(List<?> parts, GroupContext groupContext) {
         try {
             if (!parts.get(0).equals(FORMAT)) {
                 throw new IOException("it has format " + parts.get(0));
@@ -65,8 +65,8 @@ record SuspendedState(Optional<LocalSnapshot> retained, byte[] notes, Set<LocalS
                 List<?> fields = (List<?>) each;
                 LocalSnapshot copy = LocalSnapshot.attach(
                         (List<?>) fields.get(0),
-                        host.executors().transfer(),
-                        host.environment().dataDirectory());
+                        groupContext.executors().transfer(),
+                        groupContext.environment().dataDirectory());
                 retained = (Boolean) fields.get(1) ? Optional.of(copy) : retained;
                 if ((Boolean) fields.get(2)) {
                     unsaved.add(copy);

@@ -34,7 +34,7 @@ public sealed interface ForceFrame {
      * A member's answer.
      *
      * @param lastIndex the last entry of its log, applied or not
-     * @param timeline the last one that it has applied; see {@link LogAnnouncement#timeline}
+     * @param termId of the last entry that it has applied; see {@link LogAnnouncement#termId}
      * @param hasStopped as in {@link Ask}
      * @param isLogUnread whether its log may have more entries than the copy, which the protocol can't read
      * @param refusal why it can't run the stack; empty if it can
@@ -43,7 +43,7 @@ public sealed interface ForceFrame {
             long token,
             StateCopy copy,
             long lastIndex,
-            long timeline,
+            long termId,
             boolean hasStopped,
             boolean isLogUnread,
             String refusal)
@@ -56,18 +56,18 @@ public sealed interface ForceFrame {
                     : copy;
         }
 
-        /** The tail of a log on an earlier timeline may have other entries. */
+        /** The tail of a log from an earlier term may have other entries. */
         private boolean isIncludedIn(Offer other) {
             return !other.isLogUnread
                     && other.copy.epoch() == copy.epoch()
-                    && (other.timeline == timeline ? other.lastIndex : other.copy.index()) >= copy.index();
+                    && (other.termId == termId ? other.lastIndex : other.copy.index()) >= copy.index();
         }
 
         @Override
         public ByteWriter write(ByteWriter out) {
             return copy.write(out.putByte(2).putLong(token))
                     .putLong(lastIndex)
-                    .putLong(timeline)
+                    .putLong(termId)
                     .putFlag(hasStopped)
                     .putFlag(isLogUnread)
                     .putText(refusal);

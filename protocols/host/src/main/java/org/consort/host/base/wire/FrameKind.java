@@ -7,7 +7,7 @@ package org.consort.host.base.wire;
  */
 public final class FrameKind {
 
-    /** The control protocol's own frame; the epoch says which machine it is for. */
+    /** The control protocol's own frame; the epoch says which instance it is for. */
     public static final int PROTOCOL = 0;
     /** A sign of life, and the sender's view of the group: {@link Heartbeat}. */
     public static final int HEARTBEAT = 1;

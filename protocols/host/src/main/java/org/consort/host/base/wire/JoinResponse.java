@@ -12,7 +12,7 @@ import org.consort.spi.MalformedException;
  * @param why the reason, for operators
  * @param transport name of the transport that the group runs on; empty if the one that answers is not in it
  * @param addresses where members can be asked, each with its transport's name before it
- * @param number with {@link Verdict#RENEW}, the latest incarnation of the joiner's name that the group knows; with
+ * @param roundOrIncarnation with {@link Verdict#RENEW}, the latest incarnation of the joiner's name that the group knows; with
  *     {@link Verdict#WAIT}, what the next request to the same node has to repeat; else 0
  * @param others names of the nodes that may have the group's state, as far as the one that answers knows: if it is not
  *     in the group, all of them; with {@link Verdict#ACCEPTED}, those that the group continued without
@@ -23,7 +23,7 @@ public record JoinResponse(
         String why,
         String transport,
         List<String> addresses,
-        long number,
+        long roundOrIncarnation,
         List<String> others,
         StateCopy copy) {
 
@@ -54,7 +54,7 @@ public record JoinResponse(
     public ByteWriter write(ByteWriter out) {
         out.putByte(verdict.ordinal()).putText(why).putText(transport);
         ViewCodec.texts(out, addresses);
-        out.putLong(number);
+        out.putLong(roundOrIncarnation);
         ViewCodec.texts(out, others);
         return copy.write(out);
     }
@@ -69,8 +69,8 @@ public record JoinResponse(
                 in.getLong(),
                 ViewCodec.texts(in),
                 StateCopy.read(in));
-        if (response.number < 0 || response.number > NUMBER_LIMIT) {
-            throw new MalformedException("number " + response.number + " is out of range");
+        if (response.roundOrIncarnation < 0 || response.roundOrIncarnation > NUMBER_LIMIT) {
+            throw new MalformedException("number " + response.roundOrIncarnation + " is out of range");
         }
         in.atEnd();
         return response;

@@ -11,7 +11,7 @@ import org.consort.spi.protocol.MemberCodec;
  *
  * @param sender the process, with its disk and its address on the transport that it runs on
  * @param copy its group's ID, its epoch, and the last entry that it has applied
- * @param timeline of that entry; see {@link org.consort.host.kernel.log.Lineage#timelineAt}
+ * @param termId of that entry; see {@link org.consort.host.kernel.log.Lineage#termIdAt}
  * @param protocols as in {@link JoinRequest}
  * @param abstractions as in {@link JoinRequest}
  * @param viewWithout the number of the sender's view if the receiver is not in it; otherwise 0
@@ -21,7 +21,7 @@ import org.consort.spi.protocol.MemberCodec;
 public record LogAnnouncement(
         Member sender,
         StateCopy copy,
-        long timeline,
+        long termId,
         Activity activity,
         List<String> protocols,
         List<String> abstractions,
@@ -68,7 +68,7 @@ public record LogAnnouncement(
 
     public ByteWriter write(ByteWriter out) {
         ViewCodec.write(out, sender);
-        copy.write(out).putLong(timeline).putByte(activity.ordinal());
+        copy.write(out).putLong(termId).putByte(activity.ordinal());
         ViewCodec.texts(out, protocols);
         ViewCodec.texts(out, abstractions);
         return out.putFlag(wantsAnswer)

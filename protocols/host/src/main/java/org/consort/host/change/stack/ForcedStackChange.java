@@ -325,9 +325,9 @@ public final class ForcedStackChange {
                 + tail.entries().stream()
                         .mapToLong(UndeliveredTail.Entry::indexes)
                         .sum();
-        long timeline = state.lineage().timelineAt(Long.MAX_VALUE);
+        long termId = state.lineage().termIdAt(Long.MAX_VALUE);
         return new Offer(
-                token, describe(tail), lastIndex, timeline, hasStopped(), recovery.isLogUnread(), refusal.orElse(""));
+                token, describe(tail), lastIndex, termId, hasStopped(), recovery.isLogUnread(), refusal.orElse(""));
     }
 
     private long timeoutNanos() {

@@ -48,10 +48,10 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li><b>Propose.</b> One member submits the proposal.
  *   <li><b>Vote.</b> Every member applies the proposal and the answers to its {@link StackVote}, which alone holds the decision.
- *   <li><b>Prepare and answer.</b> Each member creates an idle protocol machine, links over a new transport if there is one ({@link
+ *   <li><b>Prepare and answer.</b> Each member creates an idle protocol instance, links over a new transport if there is one ({@link
  *       TransportMigration}), and submits its answer.
  *   <li><b>End the epoch</b> at the block with the last missing answer.
- *   <li><b>Begin the next epoch</b> with the prepared machine.
+ *   <li><b>Begin the next epoch</b> with the prepared instance.
  *   <li><b>Answer the caller</b> at the member that proposed the change.
  * </ol>
  *
@@ -234,7 +234,7 @@ public final class StackChange implements MembershipListener {
         viewChanged(view);
     }
 
-    /** All members of a view have to be able to run the proposed stack, and the new machine has to suit the view. */
+    /** All members of a view have to be able to run the proposed stack, and the new instance has to suit the view. */
     private void viewChanged(View view) {
         vote.viewChanged(view);
         answer(view);
@@ -298,7 +298,7 @@ public final class StackChange implements MembershipListener {
         return again || security.mayChange(by) ? Optional.empty() : Optional.of(security.onlyOperators(by));
     }
 
-    /** Creates the machine of the next epoch, idle. Empty while it is not known whether this member can run it. */
+    /** Creates the instance of the next epoch, idle. Empty while it is not known whether this member can run it. */
     private Optional<Readiness> prepare(ProtocolStack wanted, View view) {
         Optional<String> clash = state.refusal(wanted, view);
         if (clash.isPresent()) {
@@ -373,7 +373,7 @@ public final class StackChange implements MembershipListener {
         Optional<NetworkPath> path = paths.at(transport);
         if (path.isEmpty()) {
             context.finish(
-                    End.RENEWED,
+                    End.MUST_REJOIN,
                     "the group continued over transport '" + transport
                             + "', which was removed here after this node had agreed");
             return;

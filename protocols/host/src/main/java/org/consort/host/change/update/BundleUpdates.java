@@ -55,18 +55,18 @@ public final class BundleUpdates {
     private final GroupModels models;
     private final RetainedState retained;
     private final Supplier<Optional<Running>> running;
-    private final GroupContext host;
+    private final GroupContext groupContext;
     private final Map<String, Registration> limits = new LinkedHashMap<>();
     private final Map<Chain, CompletableFuture<Boolean>> last = new EnumMap<>(Chain.class);
 
     /** @param running the current member; empty between two incarnations */
     public BundleUpdates(
-            GroupContext host, GroupModels models, RetainedState retained, Supplier<Optional<Running>> running) {
-        this.status = host.status();
+            GroupContext groupContext, GroupModels models, RetainedState retained, Supplier<Optional<Running>> running) {
+        this.status = groupContext.status();
         this.models = models;
         this.retained = retained;
         this.running = running;
-        this.host = host;
+        this.groupContext = groupContext;
     }
 
     /**
@@ -80,7 +80,7 @@ public final class BundleUpdates {
         }
         if (module instanceof ProtocolFactory factory) {
             // Immediately: other commands may take long, and a vote for this protocol may come first.
-            host.modules().remember(factory);
+            groupContext.modules().remember(factory);
             return enqueue(Chain.MODULES, () -> protocolRemoving(factory));
         }
         if (module instanceof Transport transport) {
@@ -117,7 +117,7 @@ public final class BundleUpdates {
         if (!status.stateDetail().endsWith(waits)) {
             status.state(Group.State.JOINING, status.stateDetail() + "; " + waits);
         }
-        host.environment().after(RETRY_NANOS, retry);
+        groupContext.environment().after(RETRY_NANOS, retry);
         return true;
     }
 
@@ -125,7 +125,7 @@ public final class BundleUpdates {
     public void endIfModuleMissing(MemberContext begun) {
         List<String> absent = missingModules();
         if (!absent.isEmpty()) {
-            begun.finish(End.RENEWED, String.join(", ", absent) + " went away");
+            begun.finish(End.MUST_REJOIN, String.join(", ", absent) + " went away");
         } else {
             running.get().ifPresent(member -> member.models().followInstalled());
         }
@@ -133,7 +133,7 @@ public final class BundleUpdates {
 
     /** Without its transport or protocol, a member can't agree on a view, and would only wait for the timeout. */
     public void endIfUnableToLeave() {
-        if (isAway(status.transport()) || host.modules().isAway(status.stack().protocol())) {
+        if (isAway(status.transport()) || groupContext.modules().isAway(status.stack().protocol())) {
             var unused = renew("the node is suspended while its transport or protocol is missing");
         }
     }
@@ -147,7 +147,7 @@ public final class BundleUpdates {
         }
         String protocol = status.stack().protocol();
         // A faulty protocol may never return, and it takes a member to force another one.
-        if (host.modules().isAway(protocol) && status.failureOf(protocol).isEmpty()) {
+        if (groupContext.modules().isAway(protocol) && status.failureOf(protocol).isEmpty()) {
             all.add(PROTOCOL + protocol + "'");
         }
         return all;
@@ -169,7 +169,7 @@ public final class BundleUpdates {
                 .exceptionally(failure -> {
                     LOG.error(
                             "CONSORT-H606 group={} a module can't be replaced in place",
-                            host.requestedSettings().name(),
+                            groupContext.requestedSettings().name(),
                             failure);
                     return false;
                 });
@@ -185,7 +185,7 @@ public final class BundleUpdates {
         String what = "model '" + slot.get().name() + "'";
         boolean wasEnabled = slot.get().isEnabled();
         if (wasEnabled) {
-            if (host.settings().replaceNanos() == 0) {
+            if (groupContext.settings().replaceNanos() == 0) {
                 return CompletableFuture.completedFuture(false);
             }
             startTimeout(what);
@@ -218,7 +218,7 @@ public final class BundleUpdates {
             LOG.warn(
                     "CONSORT-H607 group={} model={} its new version has a different API type: this node leaves"
                             + " and rejoins",
-                    host.requestedSettings().name(),
+                    groupContext.requestedSettings().name(),
                     factory.name());
             return CompletableFuture.completedFuture(false);
         }
@@ -229,7 +229,7 @@ public final class BundleUpdates {
                         .findFirst()
                         .flatMap(each -> next.below(each.level())));
         if (clash.isPresent()) {
-            LOG.error("CONSORT-H605 group={} {}", host.requestedSettings().name(), clash.get());
+            LOG.error("CONSORT-H605 group={} {}", groupContext.requestedSettings().name(), clash.get());
             running.get()
                     .ifPresent(member -> member.context()
                             .execute(() ->
@@ -250,18 +250,18 @@ public final class BundleUpdates {
 
     /** Prepares a model that the group does not have. It starts when the version levels are raised. */
     private CompletableFuture<Boolean> install(ModelFactory factory) {
-        List<String> allowed = host.settings().abstractions();
+        List<String> allowed = groupContext.settings().abstractions();
         if (!allowed.isEmpty() && !allowed.contains(factory.name())) {
             LOG.info(
                     "group={} model={} is not used, because the setting 'abstractions' does not list it",
-                    host.requestedSettings().name(),
+                    groupContext.requestedSettings().name(),
                     factory.name());
             return CompletableFuture.completedFuture(true);
         }
         try {
             models.install(factory);
         } catch (RuntimeException | LinkageError e) {
-            ModelBundleUpdates.logIgnored(host.requestedSettings().name(), factory.name(), e);
+            ModelBundleUpdates.logIgnored(groupContext.requestedSettings().name(), factory.name(), e);
             return CompletableFuture.completedFuture(true);
         }
         CompletableFuture<Boolean> ready = new CompletableFuture<>();
@@ -274,8 +274,8 @@ public final class BundleUpdates {
 
     private CompletableFuture<Boolean> protocolRemoving(ProtocolFactory factory) {
         String type = factory.type();
-        if (host.settings().replaceNanos() == 0) {
-            host.modules().giveUp(type);
+        if (groupContext.settings().replaceNanos() == 0) {
+            groupContext.modules().giveUp(type);
             return CompletableFuture.completedFuture(!type.equals(status.stack().protocol()));
         }
         String what = PROTOCOL + type + "'";
@@ -306,10 +306,10 @@ public final class BundleUpdates {
      * ran on before.
      */
     private CompletableFuture<Boolean> transportRemoving(Transport transport) {
-        List<UpdatableTransport> transports = host.modules().transportsOf(transport);
+        List<UpdatableTransport> transports = groupContext.modules().transportsOf(transport);
         List<UpdatableTransport> needed =
                 transports.stream().filter(this::isNeeded).toList();
-        if (!needed.isEmpty() && host.settings().replaceNanos() == 0) {
+        if (!needed.isEmpty() && groupContext.settings().replaceNanos() == 0) {
             return CompletableFuture.completedFuture(false);
         }
         CompletableFuture<?>[] aside = transports.stream()
@@ -344,8 +344,8 @@ public final class BundleUpdates {
     }
 
     private boolean isAway(String transport) {
-        return host.modules().hasTransport(transport)
-                && host.modules().transport(transport).isAway();
+        return groupContext.modules().hasTransport(transport)
+                && groupContext.modules().transport(transport).isAway();
     }
 
     /** Whether the group runs on a transport, or its member still runs on that transport's thread. */
@@ -356,7 +356,7 @@ public final class BundleUpdates {
                         .filter(member -> member.context().executor().isOn(channel))
                         .isPresent())
                 .isPresent();
-        return isInUse || host.modules().transport(status.transport()) == transport;
+        return isInUse || groupContext.modules().transport(status.transport()) == transport;
     }
 
     /** Removes a transport on which other nodes may only look for the group. Its links break, and are restored with the next version. */
@@ -369,7 +369,7 @@ public final class BundleUpdates {
     }
 
     private CompletableFuture<Boolean> transportAdded(Transport transport) {
-        List<UpdatableTransport> transports = host.modules().transportsFor(transport);
+        List<UpdatableTransport> transports = groupContext.modules().transportsFor(transport);
         if (transports.isEmpty()) {
             return CompletableFuture.completedFuture(true);
         }
@@ -377,7 +377,7 @@ public final class BundleUpdates {
         if (!any.isCompatibleWith(transport)) {
             LOG.warn(
                     "CONSORT-H608 group={} transport={} has a new address, {} instead of {}: this node rejoins with its state",
-                    host.requestedSettings().name(),
+                    groupContext.requestedSettings().name(),
                     any.type(),
                     transport.address(),
                     any.address());
@@ -411,7 +411,7 @@ public final class BundleUpdates {
             return CompletableFuture.completedFuture(null);
         }
         if (!renewIfPaused(member, why)) {
-            member.execute(() -> member.finish(End.RENEWED, why));
+            member.execute(() -> member.finish(End.MUST_REJOIN, why));
         }
         return member.over();
     }
@@ -423,7 +423,7 @@ public final class BundleUpdates {
                 .filter(UpdatableChannel::closeIfSuspended)
                 .isPresent();
         if (isPaused) {
-            member.finish(End.RENEWED, why);
+            member.finish(End.MUST_REJOIN, why);
         }
         return isPaused;
     }
@@ -443,9 +443,9 @@ public final class BundleUpdates {
     }
 
     private synchronized void startTimeout(String what) {
-        long limit = host.settings().replaceNanos();
-        LOG.info("group={} {} is being replaced", host.requestedSettings().name(), what);
-        limits.put(what, host.environment().after(limit, () -> timedOut(what, limit)));
+        long limit = groupContext.settings().replaceNanos();
+        LOG.info("group={} {} is being replaced", groupContext.requestedSettings().name(), what);
+        limits.put(what, groupContext.environment().after(limit, () -> timedOut(what, limit)));
     }
 
     private synchronized void cancelTimeout(String what) {
@@ -472,7 +472,7 @@ public final class BundleUpdates {
             }
         }
         if (what.startsWith(PROTOCOL)) {
-            host.modules().giveUp(what.substring(PROTOCOL.length(), what.length() - 1));
+            groupContext.modules().giveUp(what.substring(PROTOCOL.length(), what.length() - 1));
         }
         String why = what + " has been unavailable for more than replace.limit.ms=" + limit / 1_000_000
                 + ": its bundle was stopped, or its new version does not start; see the log";

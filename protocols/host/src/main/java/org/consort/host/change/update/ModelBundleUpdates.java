@@ -190,7 +190,7 @@ public final class ModelBundleUpdates {
                 continue;
             }
             if (hasMachine) {
-                context.finish(End.RENEWED, "model '" + slot.name() + "' went away");
+                context.finish(End.MUST_REJOIN, "model '" + slot.name() + "' went away");
                 return;
             }
             try {
@@ -254,7 +254,7 @@ public final class ModelBundleUpdates {
         updates.put(slot.number(), update);
         if (!context.isServing()) {
             models.followLevels();
-            context.finish(End.RENEWED, "model '" + slot.name() + "' is being replaced at " + context.self());
+            context.finish(End.MUST_REJOIN, "model '" + slot.name() + "' is being replaced at " + context.self());
             return;
         }
         context(update).refuse(Optional.of(update.refusal()));
@@ -293,7 +293,7 @@ public final class ModelBundleUpdates {
                         + " node's submissions",
                 context.name(),
                 update.slot.name());
-        context.finish(End.RENEWED, "model '" + update.slot.name() + "' is being replaced at " + context.self());
+        context.finish(End.MUST_REJOIN, "model '" + update.slot.name() + "' is being replaced at " + context.self());
     }
 
     private ModelContext context(Update update) {

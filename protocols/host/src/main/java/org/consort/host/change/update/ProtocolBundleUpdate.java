@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Updates the protocol's machine while the member runs. The group begins another epoch with the same stack, and this member's machine for
- * it is created when the next version is available. The old version's machine stays until every member has ended its epoch, so it holds
+ * Updates the protocol's instance while the member runs. The group begins another epoch with the same stack, and this member's instance for
+ * it is created when the next version is available. The old version's instance stays until every member has ended its epoch, so it holds
  * everything that it has acknowledged for as long as any member may ask for it. Group's thread.
  */
 public final class ProtocolBundleUpdate implements MembershipListener {
@@ -58,11 +58,11 @@ public final class ProtocolBundleUpdate implements MembershipListener {
     /**
      * This version of a protocol is about to be removed.
      *
-     * @param gone completes with true when no machine of it is left. If necessary, the member ends for that
+     * @param gone completes with true when no instance of it is left. If necessary, the member ends for that
      */
     void removing(ProtocolFactory factory, CompletableFuture<Boolean> gone) {
         if (!context.isServing()) {
-            context.finish(End.RENEWED, "protocol '" + factory.type() + "' is being replaced here");
+            context.finish(End.MUST_REJOIN, "protocol '" + factory.type() + "' is being replaced here");
             return;
         }
         removals.put(factory, gone);
@@ -118,7 +118,7 @@ public final class ProtocolBundleUpdate implements MembershipListener {
                     context.name(),
                     factory.type());
             transportUpdate.announcePause(0);
-            context.finish(End.RENEWED, "protocol '" + factory.type() + "' can't be replaced in place");
+            context.finish(End.MUST_REJOIN, "protocol '" + factory.type() + "' can't be replaced in place");
         }
     }
 
@@ -160,7 +160,7 @@ public final class ProtocolBundleUpdate implements MembershipListener {
      */
     void added(ProtocolFactory factory, boolean hadFailed, CompletableFuture<Boolean> back) {
         if ((hadFailed || state.isDurable() && absent().isPresent()) && context.isJoining()) {
-            context.finish(End.RENEWED, "protocol '" + factory.type() + "' was updated");
+            context.finish(End.MUST_REJOIN, "protocol '" + factory.type() + "' was updated");
         }
         epochs.dropStandIn();
         if (context.hasEnded() || absent().filter(factory.type()::equals).isEmpty()) {
@@ -186,7 +186,7 @@ public final class ProtocolBundleUpdate implements MembershipListener {
         }
     }
 
-    /** The member has ended, and with it all machines. */
+    /** The member has ended, and with it all instances. */
     public void close() {
         removals.values().forEach(gone -> gone.complete(true));
         removals.clear();

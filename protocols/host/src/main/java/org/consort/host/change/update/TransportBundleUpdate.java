@@ -67,7 +67,7 @@ public final class TransportBundleUpdate {
      */
     void removing(List<UpdatableChannel> over, CompletableFuture<Boolean> gone) {
         if (!context.isServing()) {
-            context.finish(End.RENEWED, "its transport is being replaced");
+            context.finish(End.MUST_REJOIN, "its transport is being replaced");
             return;
         }
         removal = Optional.of(gone);

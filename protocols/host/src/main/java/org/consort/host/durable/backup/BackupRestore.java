@@ -64,7 +64,7 @@ public final class BackupRestore {
                 state.namedStack(),
                 old.view(),
                 old.vote(),
-                old.duplicates(),
+                old.tables(),
                 old.partials()));
         if (refusal.isPresent()) {
             fail(refusal.get());

@@ -50,11 +50,11 @@ public final class OfflineLog {
         // Nobody answers, so it does not matter for which voter the instance acts.
         MemberId self = new MemberId("offline", 0);
         Deliveries deliveries = new Deliveries(head.lastIndex());
-        DurableProtocol machine = (DurableProtocol) factory(head.stack().protocol())
+        DurableProtocol protocol = (DurableProtocol) factory(head.stack().protocol())
                 .create(new Settings("the log", head.stack().settings()), self, deliveries);
         try {
-            files.replay(machine::recovered);
-            machine.resume(
+            files.replay(protocol::recovered);
+            protocol.resume(
                     new EpochStart(head.epoch(), head.view(), head.lastIndex() + 1, List.of(), false, VoterSet.NONE),
                     new Member(0, self, Map.of(), Map.of()),
                     0);
@@ -65,10 +65,10 @@ public final class OfflineLog {
                     e);
         }
         List<UndeliveredTail.Entry> tail = new ArrayList<>(deliveries.entries);
-        tail.addAll(machine.salvage().entries());
+        tail.addAll(protocol.salvage().entries());
         tail.removeIf(entry -> entry instanceof UndeliveredTail.Ordered ordered
                 && ordered.block().level() != Delivery.ATOMIC);
-        // The machine stays open, because the tail borrows its slabs. They are on the heap.
+        // The instance stays open, because the tail borrows its slabs. They are on the heap.
         return new SavedState(
                 owner.group(),
                 use -> SnapshotFile.read(disk, files.snapshotFile(), use),

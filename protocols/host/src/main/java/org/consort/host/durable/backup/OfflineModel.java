@@ -66,7 +66,7 @@ public final class OfflineModel {
                 new GroupCounters(),
                 stub(LogApplier.HostEntries.class, Map.of()));
         applier.replaceModels(() -> machines);
-        applier.adoptDuplicates(ByteReader.of(head.duplicates()));
+        applier.adoptTables(ByteReader.of(head.tables()));
         applier.reassembler().restore(head.partials());
         applier.begin(head.view(), head.lastIndex());
         saved.replay((block, index) -> applier.deliver(block, index, head.epoch()), applier::install);

@@ -40,7 +40,7 @@ public final class StateRescue {
     private static final Logger LOG = LoggerFactory.getLogger(StateRescue.class);
     private static final long RETRY_NANOS = 2_000_000_000L;
 
-    private final GroupContext host;
+    private final GroupContext groupContext;
     private final String group;
     private final Set<LocalSnapshot> pending = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isListDue = new AtomicBoolean();
@@ -49,9 +49,9 @@ public final class StateRescue {
     /** Complete unless a copy is pending. Replaced on the transfer executor. */
     private volatile CompletableFuture<Void> nonePending = written;
 
-    public StateRescue(GroupContext host) {
-        this.host = host;
-        this.group = host.requestedSettings().name();
+    public StateRescue(GroupContext groupContext) {
+        this.groupContext = groupContext;
+        this.group = groupContext.requestedSettings().name();
     }
 
     /** Completes when all files so far are on disk, or their failures are logged. Any thread. */
@@ -81,21 +81,21 @@ public final class StateRescue {
         if (!takePending().isEmpty()) {
             LOG.error("CONSORT-H423 group={} this node leaves before it could write a rescue file", group);
         }
-        host.status().rescueFails(Optional.empty());
+        groupContext.status().rescueFails(Optional.empty());
         nonePending.complete(null);
     }
 
     /** Puts the group's rescue files into the status, and repeats that for as long as there are any. Blocks. */
     public void list() {
         Pattern names = Pattern.compile("rescue-" + Pattern.quote(group) + "-\\p{XDigit}+-\\d+(\\.\\d+)?\\.backup");
-        Path directory = host.environment().dataDirectory().path();
+        Path directory = groupContext.environment().dataDirectory().path();
         List<Path> files = Stream.ofNullable(directory.toFile().list())
                 .flatMap(Stream::of)
                 .filter(names.asMatchPredicate())
                 .sorted()
                 .map(directory::resolve)
                 .toList();
-        host.status().rescueFiles(files);
+        groupContext.status().rescueFiles(files);
         if (!files.isEmpty() && !isListDue.getAndSet(true)) {
             later(() -> {
                 isListDue.set(false);
@@ -105,7 +105,7 @@ public final class StateRescue {
     }
 
     private void later(Runnable task) {
-        host.environment().after(RETRY_NANOS, () -> host.executors().transfer().offer(task));
+        groupContext.environment().after(RETRY_NANOS, () -> groupContext.executors().transfer().offer(task));
     }
 
     /** Saves a state that this node has retained, and that the group may lack. If that fails, holds on to the state and tries again. */
@@ -113,17 +113,17 @@ public final class StateRescue {
         copy.spool();
         copy.retain();
         written = CompletableFuture.runAsync(
-                () -> writeRetained(copy), host.executors().transfer());
+                () -> writeRetained(copy), groupContext.executors().transfer());
     }
 
     private void writeRetained(LocalSnapshot copy) {
         try {
             Path file = write(copy.head(), copy.spooled());
             if (pending.remove(copy) && pending.isEmpty()) {
-                host.status().rescueFails(Optional.empty());
+                groupContext.status().rescueFails(Optional.empty());
                 nonePending.complete(null);
             }
-            host.status().diverged(file, copy.head().lastIndex());
+            groupContext.status().diverged(file, copy.head().lastIndex());
             if (!copy.incompleteModels().isEmpty()) {
                 LOG.error(
                         "CONSORT-H205 group={} {} is incomplete: the models {} could not write their state, or their bundles were missing",
@@ -136,7 +136,7 @@ public final class StateRescue {
                 nonePending = nonePending.isDone() ? new CompletableFuture<>() : nonePending;
                 LOG.error("CONSORT-H205 group={} the state that this node gives up can't be saved", group, e);
             }
-            host.status()
+            groupContext.status()
                     .rescueFails(Optional.of("this node holds state that the group may lack, and can't save it: "
                             + e.getMessage() + ". Free some space, and don't stop the node"));
             later(() -> {
@@ -159,7 +159,7 @@ public final class StateRescue {
                 last.stack(),
                 last.view(),
                 last.vote(),
-                last.duplicates(),
+                last.tables(),
                 last.partials());
         Map<String, Snapshot> snapshots = new TreeMap<>();
         Map<String, Throwable> omitted = new TreeMap<>();
@@ -171,19 +171,19 @@ public final class StateRescue {
             }
         }
         written = CompletableFuture.runAsync(
-                () -> writeFailed(head, snapshots, omitted), host.executors().transfer());
+                () -> writeFailed(head, snapshots, omitted), groupContext.executors().transfer());
     }
 
     /** @param omitted the models whose state can't be saved. They must not cost the others theirs */
     private void writeFailed(GroupSnapshot.Head head, Map<String, Snapshot> snapshots, Map<String, Throwable> omitted) {
         LOG.info("group={} is saving the state of the failed member", group);
         Map<String, Spool> spools = new TreeMap<>();
-        DataDirectory directory = host.environment().dataDirectory().unrestricted();
+        DataDirectory directory = groupContext.environment().dataDirectory().unrestricted();
         snapshots.forEach((name, snapshot) -> {
             Spool spool = new Spool(
                     directory,
                     Spool.MEMORY_LIMIT_BYTES,
-                    MemoryShare.STATE.of(host.environment().heapBytes()));
+                    MemoryShare.STATE.of(groupContext.environment().heapBytes()));
             spools.put(name, spool);
             try (snapshot) {
                 snapshot.writeTo(spool.output());
@@ -203,7 +203,7 @@ public final class StateRescue {
             return;
         }
         spools.keySet().removeAll(omitted.keySet());
-        writeSpooled(LocalSnapshot.of(head, spools, host.executors().transfer(), directory), omitted);
+        writeSpooled(LocalSnapshot.of(head, spools, groupContext.executors().transfer(), directory), omitted);
     }
 
     private void writeSpooled(LocalSnapshot copy, Map<String, Throwable> omitted) {
@@ -223,7 +223,7 @@ public final class StateRescue {
 
     /** The file appears only when it is complete, and never replaces another one. */
     private Path write(GroupSnapshot.Head head, Map<String, Spool> models) throws IOException {
-        Path directory = host.environment().dataDirectory().path();
+        Path directory = groupContext.environment().dataDirectory().path();
         String name = "rescue-" + group + "-" + Long.toHexString(head.view().line()) + "-" + head.lastIndex();
         Path file = directory.resolve(name + ".backup");
         for (int number = 2; Files.exists(file); number++) {

@@ -188,7 +188,7 @@ public final class GroupRecovery implements MembershipListener {
 
     private void startFromSnapshot() {
         retained.discard();
-        context.finish(End.RENEWED, "this node can't continue from the state that it had in memory");
+        context.finish(End.MUST_REJOIN, "this node can't continue from the state that it had in memory");
     }
 
     // ---- 3. resume the protocol
@@ -205,17 +205,17 @@ public final class GroupRecovery implements MembershipListener {
         wantedTransport = state.namedStack().transport();
         redirectNanos = context.now() + (state.isOnGroupTransport() ? 0 : REDIRECT_FACTOR * suspicionNanos);
         if (isLogUnread) {
-            storage.reopen(log.files(), 0, new ProtocolStandIn.Machine());
+            storage.reopen(log.files(), 0, new ProtocolStandIn.Instance());
             parkFailedProtocol();
             return;
         }
         try {
-            resume(log.head().view(), log.head().lastIndex(), machine -> {
-                EpochLog reopened = storage.reopen(log.files(), log.snapshot().bytes(), machine);
+            resume(log.head().view(), log.head().lastIndex(), protocol -> {
+                EpochLog reopened = storage.reopen(log.files(), log.snapshot().bytes(), protocol);
                 if (hasProtocolFailed()) {
                     storage.suspend();
                 }
-                log.files().replay(machine::recovered);
+                log.files().replay(protocol::recovered);
                 return reopened;
             });
         } catch (MalformedException e) {
@@ -254,9 +254,9 @@ public final class GroupRecovery implements MembershipListener {
             parkFailedProtocol();
             return;
         }
-        resume(state.view(), state.lastIndex(), machine -> {
-            records.forEach(record -> machine.recovered(Slab.of(ByteBuffer.wrap(record)), 0, record.length));
-            return storage.open(stack.factory(), stack.settings(), machine, false)
+        resume(state.view(), state.lastIndex(), protocol -> {
+            records.forEach(record -> protocol.recovered(Slab.of(ByteBuffer.wrap(record)), 0, record.length));
+            return storage.open(stack.factory(), stack.settings(), protocol, false)
                     .orElseThrow();
         });
     }
@@ -349,14 +349,14 @@ public final class GroupRecovery implements MembershipListener {
                 .filter(id -> !context.self().succeeds(id));
         if (known.isPresent()) {
             context.notes().noteIncarnation(known.get().incarnation());
-            context.finish(End.RENEWED, "the group knows this incarnation of the node, or a later one");
+            context.finish(End.MUST_REJOIN, "the group knows this incarnation of the node, or a later one");
         } else if (hasProtocolFailed()
                 && !context.modules().isAway(state.namedStack().protocol())
                 && replicas.accepted()
                         .anyMatch(other -> other.copy().kind() == StateCopy.Kind.ACTIVE
                                 && other.viewWithout() > state.view().number())) {
             context.status().forgetFailure(state.namedStack().protocol());
-            context.finish(End.RENEWED, "the group is running, so this node tries its protocol again");
+            context.finish(End.MUST_REJOIN, "the group is running, so this node tries its protocol again");
         }
         return context.hasEnded();
     }
@@ -436,7 +436,7 @@ public final class GroupRecovery implements MembershipListener {
         if (!view.contains(context.self())) {
             state.replay(view);
         } else if (trustedSource().isPresent()) {
-            context.finish(End.RENEWED, "this node needs the group's state in place of its own");
+            context.finish(End.MUST_REJOIN, "this node needs the group's state in place of its own");
         } else if (!renews()) {
             membership.enter(view);
         }
@@ -531,7 +531,7 @@ public final class GroupRecovery implements MembershipListener {
                 context.notes().distrust(false);
             }
         } catch (MalformedException e) {
-            context.finish(End.RENEWED, "the snapshot can't replace this node's log: " + e.getMessage());
+            context.finish(End.MUST_REJOIN, "the snapshot can't replace this node's log: " + e.getMessage());
         }
     }
 

@@ -105,7 +105,7 @@ public final class Replicas {
     /** What this node's log has. It is not updated while the models hold another node's state. */
     private StateCopy own = StateCopy.NONE;
 
-    private long timeline;
+    private long termId;
     private boolean isFrozen;
     private long nextAnnouncementNanos = Long.MIN_VALUE;
     private long majorityNanos;
@@ -209,7 +209,7 @@ public final class Replicas {
             LogAnnouncement announcement = new LogAnnouncement(
                     self,
                     copy,
-                    timeline,
+                    termId,
                     activity(),
                     context.group().protocolVersions(),
                     models.versions(),
@@ -236,7 +236,7 @@ public final class Replicas {
     StateCopy own() {
         if (!isFrozen) {
             own = state.describe();
-            timeline = state.lineage().timelineAt(own.index());
+            termId = state.lineage().termIdAt(own.index());
         }
         return own;
     }
@@ -251,7 +251,7 @@ public final class Replicas {
     boolean isOwnLogIncluded() {
         return state.view().line() == own.line()
                 && state.lastIndex() >= own.index()
-                && state.lineage().timelineAt(own.index()) == timeline;
+                && state.lineage().termIdAt(own.index()) == termId;
     }
 
     private void check(Contact contact) {
@@ -276,7 +276,7 @@ public final class Replicas {
             boolean isUnwritten = activity().isUnwritten() || other.activity().isUnwritten();
             String what = OTHER_ID.formatted(self, name, own.line(), line, newer);
             return new Refusal(Cause.OTHER_LOG, what + (isUnwritten ? UNWRITTEN : RUNBOOK));
-        } else if (isAhead && state.lineage().timelineAt(other.copy().index()) != other.timeline()) {
+        } else if (isAhead && state.lineage().termIdAt(other.copy().index()) != other.termId()) {
             return new Refusal(Cause.OTHER_LOG, OTHER_HISTORY.formatted(name, self) + RUNBOOK);
         } else if (hasLivingNamesake(other.sender())) {
             return new Refusal(

@@ -14,7 +14,7 @@ import org.consort.spi.protocol.ProtocolContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log on disk of one epoch's protocol machine. Records go to the storage executor in batches, one at a time, so that everything
+ * The log on disk of one epoch's protocol instance. Records go to the storage executor in batches, one at a time, so that everything
  * that waits in the meantime needs only one fsync. Nothing is reported as stable before the first snapshot is stable. Group's thread.
  */
 public final class EpochLog implements RecordLog {

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps an epoch log short. From time to time it takes a snapshot of the group's state and has the machine store a checkpoint. When both
+ * Keeps an epoch log short. From time to time it takes a snapshot of the group's state and has the instance store a checkpoint. When both
  * are on disk, older records are deleted. An epoch log counts only from its first snapshot on. Group's thread.
  */
 final class LogCompactor {
@@ -22,7 +22,7 @@ final class LogCompactor {
     private enum Step {
         /** No compaction is in progress. */
         IDLE,
-        /** The machine's records are being written to disk. */
+        /** The instance's records are being written to disk. */
         STORING,
         /** The snapshot is being written. */
         WRITING
@@ -31,7 +31,7 @@ final class LogCompactor {
     private final MemberContext context;
     private final Runnable stored;
     private final EpochLog epochLog;
-    private final DurableProtocol machine;
+    private final DurableProtocol protocol;
     private final boolean continues;
     private final Disk disk;
     private Step step = Step.IDLE;
@@ -52,14 +52,14 @@ final class LogCompactor {
             MemberContext context,
             Disk disk,
             EpochLog epochLog,
-            DurableProtocol machine,
+            DurableProtocol protocol,
             boolean continues,
             Runnable stored) {
         this.context = context;
         this.stored = stored;
         this.disk = disk;
         this.epochLog = epochLog;
-        this.machine = machine;
+        this.protocol = protocol;
         this.continues = continues;
         reserveSpace(0);
     }
@@ -82,7 +82,7 @@ final class LogCompactor {
         return epochLog;
     }
 
-    /** After every burst, when the machine has delivered all that it could. */
+    /** After every burst, when the instance has delivered all that it could. */
     void burstEnd(GroupSnapshot.Source state, long nowNanos) {
         if (closed) {
             return;
@@ -122,7 +122,7 @@ final class LogCompactor {
 
     private void take(GroupSnapshot.Source state) {
         epochLog.roll();
-        if (!machine.checkpoint()) {
+        if (!protocol.checkpoint()) {
             return;
         }
         isRequested = false;

@@ -24,14 +24,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the records of protocol machines on disk: an epoch log for each machine that keeps records, and snapshots for the current one.
+ * Stores the records of protocol instances on disk: an epoch log for each instance that keeps records, and snapshots for the current one.
  * Group's thread.
  */
 public final class LogStorage implements LogStore, EpochLog.Owner {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogStorage.class);
 
-    private record Kept(EpochLog epochLog, DurableProtocol machine) {}
+    private record Kept(EpochLog epochLog, DurableProtocol protocol) {}
 
     private final MemberContext context;
     private final Conditions.Source failing;
@@ -96,11 +96,11 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
     }
 
     /**
-     * Opens an epoch log for a machine that begins, if it keeps records.
+     * Opens an epoch log for a protocol instance that begins, if it keeps records.
      *
      * @param continues whether older epoch logs are still needed by members that have not ended their epochs
      */
-    public Optional<EpochLog> open(ProtocolFactory factory, Settings settings, Protocol machine, boolean continues) {
+    public Optional<EpochLog> open(ProtocolFactory factory, Settings settings, Protocol protocol, boolean continues) {
         boolean hasLog = isDurable() || isObsolete;
         // The stand-in for a protocol that is being updated keeps no records; the next version will.
         awaited = factory instanceof ProtocolStandIn && isDurable();
@@ -115,18 +115,18 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
             return Optional.empty();
         }
         EpochLog epochLog = new EpochLog(0, folder, this);
-        DurableProtocol durable = (DurableProtocol) machine;
+        DurableProtocol durable = (DurableProtocol) protocol;
         all.add(new Kept(epochLog, durable));
         present = new LogCompactor(context, disk, epochLog, durable, continues, snapshotStored);
         return Optional.of(epochLog);
     }
 
-    /** Reopens the epoch log of a machine that is recovered from it. */
-    public EpochLog reopen(EpochLogFiles files, long snapshotBytes, DurableProtocol machine) {
+    /** Reopens the epoch log of a protocol instance that is recovered from it. */
+    public EpochLog reopen(EpochLogFiles files, long snapshotBytes, DurableProtocol protocol) {
         EpochLog epochLog = new EpochLog(files.lastGeneration(), folder, this);
         epochLog.resumeAfter(files);
-        all.add(new Kept(epochLog, machine));
-        present = new LogCompactor(context, disk, epochLog, machine, false, snapshotStored);
+        all.add(new Kept(epochLog, protocol));
+        present = new LogCompactor(context, disk, epochLog, protocol, false, snapshotStored);
         present.reserveSpace(snapshotBytes);
         return epochLog;
     }
@@ -139,7 +139,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
     }
 
     /**
-     * True if what the current machine has sent would survive a crash by now, or never will, since the machine keeps no
+     * True if what the current instance has sent would survive a crash by now, or never will, since the instance keeps no
      * records.
      */
     @Override
@@ -148,13 +148,13 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
         return !awaited && (compactor == null || compactor.epochLog().hasBegun());
     }
 
-    /** Whether the current machine keeps records, or its next version will. */
+    /** Whether the current instance keeps records, or its next version will. */
     @Override
     public boolean isDurable() {
         return present != null || awaited;
     }
 
-    /** Whether the machine that is to keep records does not exist yet. */
+    /** Whether the instance that is to keep records does not exist yet. */
     public boolean isAwaited() {
         return awaited;
     }
@@ -202,12 +202,12 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
         }
     }
 
-    /** Whether {@link #dropOlder} has files to delete although their machines may be gone. */
+    /** Whether {@link #dropOlder} has files to delete although their instances may be gone. */
     public boolean hasOlder() {
         return older || isObsolete;
     }
 
-    /** Closes the epoch logs of machines that are gone. Their files stay. */
+    /** Closes the epoch logs of instances that are gone. Their files stay. */
     public void closeOlder() {
         LogCompactor compactor = present;
         older = all.removeIf(kept -> {
@@ -288,7 +288,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
 
     @Override
     public void stored(EpochLog epochLog, long token) {
-        machineOf(epochLog).ifPresent(machine -> machine.stored(token, context.now()));
+        protocolOf(epochLog).ifPresent(protocol -> protocol.stored(token, context.now()));
     }
 
     @Override
@@ -304,13 +304,13 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
                     why);
         }
         reportDisk();
-        machineOf(epochLog).ifPresent(machine -> machine.diskFails(why, context.now()));
+        protocolOf(epochLog).ifPresent(protocol -> protocol.diskFails(why, context.now()));
     }
 
-    private Optional<DurableProtocol> machineOf(EpochLog epochLog) {
+    private Optional<DurableProtocol> protocolOf(EpochLog epochLog) {
         for (Kept kept : all) {
             if (kept.epochLog() == epochLog) {
-                return Optional.of(kept.machine());
+                return Optional.of(kept.protocol());
             }
         }
         return Optional.empty();

@@ -9,7 +9,7 @@ public enum End {
     /** It yields to another line, which may lack some of its entries. */
     DIVERGED,
     /** It can't continue as this incarnation, for example because a module is missing. */
-    RENEWED,
+    MUST_REJOIN,
     /** It has met a fault that another incarnation would meet again, or it blocks the other members. */
     FAILED,
     /** Its protocol threw an exception, or hangs. Its state is intact. */

@@ -17,7 +17,7 @@ import org.consort.spi.protocol.Tally;
 import org.consort.spi.protocol.VoterSet;
 import org.consort.spi.transport.Channel;
 
-/** What a member's protocol machines report to it, and ask of it. */
+/** What a member's protocol instances report to it, and ask of it. */
 public interface EpochListener {
     /** Sends a whole frame. */
     Channel.Offer send(MemberId to, NetworkPath path, Frame frame);
@@ -73,11 +73,11 @@ public interface EpochListener {
     long logBudgetBytes();
 
     /**
-     * The log on disk for a machine that starts, if it stores records.
+     * The log on disk for a protocol instance that starts, if it stores records.
      *
      * @param continues whether the records of the previous epoch are still needed
      */
-    default Optional<RecordLog> openLog(ResolvedStack stack, Protocol machine, boolean continues) {
+    default Optional<RecordLog> openLog(ResolvedStack stack, Protocol protocol, boolean continues) {
         return Optional.empty();
     }
 

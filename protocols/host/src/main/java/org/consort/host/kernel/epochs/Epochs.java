@@ -36,13 +36,13 @@ import org.consort.spi.transport.Channel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sequence of protocol machines that order one log. Each starts where the one before it was stopped (Lamport, Malkhi,
- * Zhou 2008: stoppable state machines). The old machines keep answering frames, so that slower members can end their epoch
+ * The sequence of protocol instances that order one log. Each starts where the one before it was stopped (Lamport, Malkhi,
+ * Zhou 2008: stoppable state machines). The old instances keep answering frames, so that slower members can end their epoch
  * too. Group's thread.
  */
 public final class Epochs {
 
-    /** One machine and its epoch. */
+    /** One instance and its epoch. */
     private final class Epoch implements DurableContext {
         final long number;
         final List<Block> deliveredTooLate = new ArrayList<>();
@@ -51,7 +51,7 @@ public final class Epochs {
         boolean ended;
 
         @Nullable
-        Protocol machine;
+        Protocol protocol;
 
         @Nullable
         RecordLog epochLog;
@@ -63,11 +63,11 @@ public final class Epochs {
         }
 
         void create() {
-            machine = guard.create(stack.factory(), stack.settings(), self, this);
+            protocol = guard.create(stack.factory(), stack.settings(), self, this);
         }
 
         DurableProtocol durable() {
-            return (DurableProtocol) machine();
+            return (DurableProtocol) protocol();
         }
 
         RecordLog log() {
@@ -77,9 +77,9 @@ public final class Epochs {
             return epochLog;
         }
 
-        Protocol machine() {
+        Protocol protocol() {
             return Objects.requireNonNull(
-                    machine, "the factory used the ProtocolContext before it had returned the protocol");
+                    protocol, "the factory used the ProtocolContext before it had returned the protocol");
         }
 
         @Override
@@ -269,7 +269,7 @@ public final class Epochs {
         }
     }
 
-    /** Starts this member's first machine. */
+    /** Starts this member's first instance. */
     public void begin(ResolvedStack stack, EpochStart epochStart, long nowNanos) {
         dropPrepared();
         Epoch first = newEpoch(stack, epochStart.epoch(), epochStart.view());
@@ -279,9 +279,9 @@ public final class Epochs {
     }
 
     /**
-     * Starts the machine of a node that has a log, and is not a member yet.
+     * Starts the instance of a node that has a log, and is not a member yet.
      *
-     * @param open passes the records to the machine, and returns its log
+     * @param open passes the records to the instance, and returns its log
      */
     public void restart(
             ResolvedStack stack,
@@ -318,15 +318,15 @@ public final class Epochs {
     }
 
     private void start(Epoch epoch, EpochStart epochStart, boolean continues, long nowNanos) {
-        if (epoch.machine == null) {
+        if (epoch.protocol == null) {
             epoch.create();
         }
         epoch.epochLog =
-                listener.openLog(epoch.stack, epoch.machine(), continues).orElse(null);
+                listener.openLog(epoch.stack, epoch.protocol(), continues).orElse(null);
         if (epoch.stack.isInMemory()) {
             setVoters(VoterSet.NONE);
         }
-        epoch.machine().start(epochStart, nowNanos);
+        epoch.protocol().start(epochStart, nowNanos);
         reportReplicas(epoch, nowNanos);
     }
 
@@ -335,9 +335,9 @@ public final class Epochs {
     }
 
     /**
-     * Creates the machine of the next epoch, idle: any failure then occurs before anything has changed.
+     * Creates the instance of the next epoch, idle: any failure then occurs before anything has changed.
      *
-     * @return false if the machine is not {@linkplain Protocol#prepare ready} yet; call again with the same stack
+     * @return false if the instance is not {@linkplain Protocol#prepare ready} yet; call again with the same stack
      * @throws IOException if it never will be
      */
     public boolean prepare(ResolvedStack stack, View view, long nowNanos) throws IOException {
@@ -345,28 +345,28 @@ public final class Epochs {
         if (next == null || !next.stack.equals(stack)) {
             dropPrepared();
             next = newEpoch(stack, number() + 1, view);
-            next.machine = guard.prepare(stack.factory(), stack.settings(), self, next);
+            next.protocol = guard.prepare(stack.factory(), stack.settings(), self, next);
             prepared = next;
             prepareDeadlineNanos = nowNanos + TimeUnit.SECONDS.toNanos(PREPARE_SECONDS);
         }
-        boolean isReady = stack.factory().isDeterministic() || next.machine().prepare();
+        boolean isReady = stack.factory().isDeterministic() || next.protocol().prepare();
         if (!isReady && nowNanos >= prepareDeadlineNanos) {
             throw new IOException("it was not ready within " + PREPARE_SECONDS + " s");
         }
         return isReady;
     }
 
-    /** The stack of the prepared machine, whose bundle may already be stopping. */
+    /** The stack of the prepared instance, whose bundle may already be stopping. */
     public Optional<ResolvedStack> prepared() {
         return Optional.ofNullable(prepared).map(epoch -> epoch.stack);
     }
 
-    /** Drops the prepared machine: the next epoch will not start with it. */
+    /** Drops the prepared instance: the next epoch will not start with it. */
     public void dropPrepared() {
         Epoch idle = prepared;
         prepared = null;
         if (idle != null) {
-            dropped.add(idle.machine());
+            dropped.add(idle.protocol());
         }
     }
 
@@ -377,8 +377,8 @@ public final class Epochs {
     }
 
     /**
-     * The entry that ends the current epoch was delivered: whatever its machine delivers from now on does not count. Called from
-     * within a delivery; {@link #advance} follows when the machine has returned.
+     * The entry that ends the current epoch was delivered: whatever its instance delivers from now on does not count. Called from
+     * within a delivery; {@link #advance} follows when the instance has returned.
      */
     public void end() {
         current().ended = true;
@@ -398,7 +398,7 @@ public final class Epochs {
         Epoch old = current();
         old.ended = true;
         List<Block> pending = new ArrayList<>(old.deliveredTooLate);
-        pending.addAll(old.machine().stop());
+        pending.addAll(old.protocol().stop());
         old.deliveredTooLate.clear();
         retired.add(old);
         Epoch next = prepared != null ? prepared : newEpoch(stack, old.number + 1, view);
@@ -413,13 +413,13 @@ public final class Epochs {
     }
 
     /**
-     * Creates the machine of the current epoch only now: it starts with the initial state that its stand-in received.
+     * Creates the instance of the current epoch only now: it starts with the initial state that its stand-in received.
      */
     public void resume(ResolvedStack stack, View view, long nowNanos) {
         Epoch standing = current();
         Epoch made = newEpoch(stack, standing.number, view);
         made.create();
-        EpochStart epochStart = ((ProtocolStandIn.Machine) standing.machine()).handOver();
+        EpochStart epochStart = ((ProtocolStandIn.Instance) standing.protocol()).handOver();
         current = made;
         start(made, epochStart, retired.stream().anyMatch(old -> old.epochLog != null), nowNanos);
         epochStart.pending().forEach(block -> block.slab().release());
@@ -427,12 +427,12 @@ public final class Epochs {
 
     /** Drops a stand-in that was prepared for the next epoch: the protocol is available again. */
     public void dropStandIn() {
-        if (prepared != null && prepared.machine() instanceof ProtocolStandIn.Machine) {
+        if (prepared != null && prepared.protocol() instanceof ProtocolStandIn.Instance) {
             dropPrepared();
         }
     }
 
-    /** Whether there is a machine of this version, for any epoch. */
+    /** Whether there is a protocol instance of this version, for any epoch. */
     public boolean uses(ProtocolFactory factory) {
         return isRunning(factory)
                 || !dropped.isEmpty()
@@ -440,21 +440,21 @@ public final class Epochs {
                 || retired.stream().anyMatch(epoch -> epoch.stack.factory() == factory);
     }
 
-    /** Whether a machine of this version orders the current epoch. */
+    /** Whether a protocol instance of this version orders the current epoch. */
     public boolean isRunning(ProtocolFactory factory) {
         return current != null && current.stack.factory() == factory;
     }
 
-    /** The current machine, if the member is in a view. */
+    /** The current instance, if the member is in a view. */
     public Optional<Protocol> protocol() {
-        return Optional.ofNullable(current).map(Epoch::machine);
+        return Optional.ofNullable(current).map(Epoch::protocol);
     }
 
-    /** The current machine; null if there is none. For the hot path. */
+    /** The current instance; null if there is none. For the hot path. */
     @Nullable
-    public Protocol machine() {
+    public Protocol protocolOrNull() {
         Epoch now = current;
-        return now == null ? null : now.machine;
+        return now == null ? null : now.protocol;
     }
 
     /** The current epoch; 0 if there is none. */
@@ -464,21 +464,21 @@ public final class Epochs {
     }
 
     /**
-     * The machine that a frame is for. Null if its epoch has not started here or is closed, or if the frame came over another network
+     * The instance that a frame is for. Null if its epoch has not started here or is closed, or if the frame came over another network
      * path than the epoch's: frames are in order on one path only. For the hot path.
      */
     @Nullable
-    public Protocol machine(FrameOrigin frame) {
+    public Protocol protocolFor(FrameOrigin frame) {
         Epoch now = current;
         if (now == null) {
             return null;
         }
         if (frame.epoch() == (int) now.number) {
-            return frame.path() == now.stack.path() ? now.machine() : null;
+            return frame.path() == now.stack.path() ? now.protocol() : null;
         }
         for (Epoch old : retired) {
             if (frame.epoch() == (int) old.number && frame.path() == old.stack.path()) {
-                return old.machine();
+                return old.protocol();
             }
         }
         return null;
@@ -490,58 +490,58 @@ public final class Epochs {
         return now != null && epoch - (int) now.number <= 0;
     }
 
-    /** Ends the burst in all machines. */
+    /** Ends the burst in all instances. */
     public void burstEnd(long nowNanos) {
         closeDropped();
         for (Epoch old : retired) {
-            old.machine().burstEnd(nowNanos);
+            old.protocol().burstEnd(nowNanos);
         }
         Epoch now = current;
         if (now != null) {
-            now.machine().burstEnd(nowNanos);
+            now.protocol().burstEnd(nowNanos);
         }
     }
 
     /** Calls the deadlines that are due. */
     public void deadline(long nowNanos) {
         for (Epoch old : retired) {
-            if (old.machine().nextDeadlineNanos() <= nowNanos) {
-                old.machine().deadline(nowNanos);
+            if (old.protocol().nextDeadlineNanos() <= nowNanos) {
+                old.protocol().deadline(nowNanos);
             }
         }
         Epoch now = current;
-        if (now != null && now.machine().nextDeadlineNanos() <= nowNanos) {
-            now.machine().deadline(nowNanos);
+        if (now != null && now.protocol().nextDeadlineNanos() <= nowNanos) {
+            now.protocol().deadline(nowNanos);
         }
     }
 
     /** When {@link #deadline} is to be called. */
     public long nextDeadlineNanos() {
         Epoch now = current;
-        long next = now == null ? Long.MAX_VALUE : now.machine().nextDeadlineNanos();
+        long next = now == null ? Long.MAX_VALUE : now.protocol().nextDeadlineNanos();
         for (Epoch old : retired) {
-            next = Math.min(next, old.machine().nextDeadlineNanos());
+            next = Math.min(next, old.protocol().nextDeadlineNanos());
         }
         return next;
     }
 
     /**
-     * The link to a member came up or broke on a network path. Notifies all machines that use this path: members that
+     * The link to a member came up or broke on a network path. Notifies all instances that use this path: members that
      * have yet to end an old epoch need the old ones too.
      */
     public void link(MemberId peer, NetworkPath path, boolean up, long nowNanos) {
         for (Epoch old : retired) {
             if (old.stack.path() == path) {
-                link(old.machine(), peer, up, nowNanos);
+                link(old.protocol(), peer, up, nowNanos);
             }
         }
         if (current().stack.path() == path) {
-            link(current().machine(), peer, up, nowNanos);
+            link(current().protocol(), peer, up, nowNanos);
         }
     }
 
     /**
-     * Like {@link #link}, for a path that no longer connects the members of the current view: for machines of past
+     * Like {@link #link}, for a path that no longer connects the members of the current view: for instances of past
      * epochs, if there are any.
      */
     public void otherLink(MemberId peer, NetworkPath path, boolean up, long nowNanos) {
@@ -550,64 +550,64 @@ public final class Epochs {
         }
     }
 
-    private static void link(Protocol machine, MemberId peer, boolean up, long nowNanos) {
+    private static void link(Protocol protocol, MemberId peer, boolean up, long nowNanos) {
         if (up) {
-            machine.linkUp(peer, nowNanos);
+            protocol.linkUp(peer, nowNanos);
         } else {
-            machine.linkDown(peer, nowNanos);
+            protocol.linkDown(peer, nowNanos);
         }
     }
 
     /** A member is suspected, or no longer. */
     public void suspect(MemberId peer, boolean suspected, long nowNanos) {
-        each(machine -> machine.suspect(peer, suspected, nowNanos));
+        each(protocol -> protocol.suspect(peer, suspected, nowNanos));
     }
 
     private void each(Consumer<Protocol> what) {
-        retired.forEach(old -> what.accept(old.machine()));
-        what.accept(current().machine());
+        retired.forEach(old -> what.accept(old.protocol()));
+        what.accept(current().protocol());
     }
 
     /** A member is proven dead. */
     public void crashed(MemberId peer, long nowNanos) {
-        each(machine -> machine.crashed(peer, nowNanos));
+        each(protocol -> protocol.crashed(peer, nowNanos));
     }
 
     /** A dead member did not take part in any decision without this member. */
     public void diedInContact(MemberId peer, long nowNanos) {
-        each(machine -> machine.diedInContact(peer, nowNanos));
+        each(protocol -> protocol.diedInContact(peer, nowNanos));
     }
 
     /** A dead member never entered the view that lists it. */
     public void neverEntered(MemberId peer, long nowNanos) {
-        each(machine -> machine.neverEntered(peer, nowNanos));
+        each(protocol -> protocol.neverEntered(peer, nowNanos));
     }
 
-    /** How many machines of past epochs run, for members that have not ended theirs. */
+    /** How many instances of past epochs run, for members that have not ended theirs. */
     public int retired() {
         return retired.size();
     }
 
-    /** Closes the machines of past epochs: every member of the view has entered the current one. */
+    /** Closes the instances of past epochs: every member of the view has entered the current one. */
     public void closeRetired() {
-        retired.forEach(epoch -> epoch.machine().close());
+        retired.forEach(epoch -> epoch.protocol().close());
         retired.clear();
     }
 
-    /** Closes all machines. */
+    /** Closes all instances. */
     public void close() {
         closeRetired();
         dropPrepared();
         closeDropped();
         Epoch now = current;
         current = null;
-        if (now != null && now.machine != null) {
+        if (now != null && now.protocol != null) {
             try {
-                now.machine().stop().forEach(block -> block.slab().release());
+                now.protocol().stop().forEach(block -> block.slab().release());
             } catch (Exception | Error e) {
                 GuardedProtocol.logCleanupFailure(e);
             }
-            now.machine().close();
+            now.protocol().close();
         }
     }
 

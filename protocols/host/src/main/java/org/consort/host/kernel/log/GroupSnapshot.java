@@ -44,7 +44,7 @@ public final class GroupSnapshot {
      * @param stack that the group runs on
      * @param view the group's
      * @param vote the state of the vote on a stack change, as bytes
-     * @param duplicates the version levels, the tables that detect duplicates, and the lineage, as bytes
+     * @param tables the version levels, the tables that detect duplicates, and the lineage, as bytes
      * @param partials large messages that are incomplete
      */
     public record Head(
@@ -53,7 +53,7 @@ public final class GroupSnapshot {
             ProtocolStack stack,
             View view,
             byte[] vote,
-            byte[] duplicates,
+            byte[] tables,
             List<Partial> partials) {}
 
     /** The state of which snapshots are taken. Group's thread. */
@@ -133,7 +133,7 @@ public final class GroupSnapshot {
         ProtocolStack stack = head.stack();
         out.putText(stack.protocol()).putText(stack.transport()).putTexts(stack.settings());
         ViewCodec.write(out, head.view());
-        out.putBytes(head.vote()).putBytes(head.duplicates());
+        out.putBytes(head.vote()).putBytes(head.tables());
         out.putInt(head.partials().size());
         head.partials().forEach(p -> out.putInt(p.ordinal()).putInt(p.whole()).putInt(p.received()));
         ViewCodec.texts(out, models.stream().map(Part::name).toList());
@@ -219,7 +219,7 @@ public final class GroupSnapshot {
         ProtocolStack stack = new ProtocolStack(head.getText(), head.getText(), head.getTexts());
         View view = ViewCodec.readView(head);
         byte[] vote = head.getBytes(HEAD_LIMIT_BYTES);
-        byte[] duplicates = head.getBytes(HEAD_LIMIT_BYTES);
+        byte[] tables = head.getBytes(HEAD_LIMIT_BYTES);
         List<Partial> partials = new ArrayList<>();
         int count = head.count(Integer.MAX_VALUE, 3 * Integer.BYTES);
         for (int i = 0; i < count; i++) {
@@ -236,6 +236,6 @@ public final class GroupSnapshot {
         }
         names.addAll(ViewCodec.texts(head));
         head.atEnd();
-        return new Head(epoch, lastIndex, stack, view, vote, duplicates, partials);
+        return new Head(epoch, lastIndex, stack, view, vote, tables, partials);
     }
 }

@@ -19,7 +19,7 @@ public final class Lineage {
     public static final long UNKNOWN = 0;
 
     private static final int KEPT = 64;
-    private static final int TIMELINES_KEPT = 8192;
+    private static final int TERMS_KEPT = 8192;
 
     private long origin;
     private long restartMillis;
@@ -28,23 +28,23 @@ public final class Lineage {
     private long minorities;
     private long history;
     private final long[] digests = new long[KEPT];
-    /** The IDs of the last timelines, by their first index. */
-    private final NavigableMap<Long, Long> timelines = new TreeMap<>();
+    /** The IDs of the last terms, by their first index. */
+    private final NavigableMap<Long, Long> termIds = new TreeMap<>();
 
     /**
-     * Identifies the leader's term in which an entry of a durable group was ordered, like a timeline of PostgreSQL. Two logs that have the same timeline at an
+     * Identifies the leader's term in which an entry of a durable group was ordered. Two logs that have the same ID at an
      * index are equal up to there. {@link #UNKNOWN} if it is long past.
      */
-    public long timelineAt(long index) {
-        Map.Entry<Long, Long> timeline = timelines.floorEntry(index);
-        return timeline == null ? UNKNOWN : timeline.getValue();
+    public long termIdAt(long index) {
+        Map.Entry<Long, Long> term = termIds.floorEntry(index);
+        return term == null ? UNKNOWN : term.getValue();
     }
 
     /** The entries from this index on were ordered in another term. */
     public void termBegins(long index, long epoch, long term) {
-        timelines.put(index, mix(mix(epoch) + term));
-        if (timelines.size() > TIMELINES_KEPT) {
-            timelines.pollFirstEntry();
+        termIds.put(index, mix(mix(epoch) + term));
+        if (termIds.size() > TERMS_KEPT) {
+            termIds.pollFirstEntry();
         }
     }
 
@@ -91,8 +91,8 @@ public final class Lineage {
         number = view.number();
         minorities = 0;
         history = digestAt(number);
-        timelines.clear();
-        timelines.put(view.index(), history);
+        termIds.clear();
+        termIds.put(view.index(), history);
     }
 
     /**
@@ -145,8 +145,8 @@ public final class Lineage {
         for (long digest : digests) {
             out.putLong(digest);
         }
-        out.putLong(restartMillis).putInt(timelines.size());
-        timelines.forEach((index, id) -> out.putLong(index).putLong(id));
+        out.putLong(restartMillis).putInt(termIds.size());
+        termIds.forEach((index, id) -> out.putLong(index).putLong(id));
     }
 
     /** Replaces this lineage with one that is read. */
@@ -160,9 +160,9 @@ public final class Lineage {
             digests[i] = in.getLong();
         }
         restartMillis = in.getLong();
-        timelines.clear();
-        for (int left = in.getInt(0, TIMELINES_KEPT); left > 0; left--) {
-            timelines.put(in.getLong(), in.getLong());
+        termIds.clear();
+        for (int left = in.getInt(0, TERMS_KEPT); left > 0; left--) {
+            termIds.put(in.getLong(), in.getLong());
         }
     }
 }

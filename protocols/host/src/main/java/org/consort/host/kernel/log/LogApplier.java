@@ -80,8 +80,8 @@ public final class LogApplier {
 
     private int done;
 
-    public LogApplier(MemberId self, SubmissionQueue submissions, GroupContext host, HostEntries hostEntries) {
-        this(self, submissions, host.executors().callbacks(), host.status().listeners(), host.counters(), hostEntries);
+    public LogApplier(MemberId self, SubmissionQueue submissions, GroupContext groupContext, HostEntries hostEntries) {
+        this(self, submissions, groupContext.executors().callbacks(), groupContext.status().listeners(), groupContext.counters(), hostEntries);
     }
 
     public LogApplier(
@@ -143,7 +143,7 @@ public final class LogApplier {
     }
 
     /** Takes over the version levels, both tables and the lineage. */
-    public void adoptDuplicates(ByteReader tables) {
+    public void adoptTables(ByteReader tables) {
         levels.read(tables);
         duplicates().read(tables);
         submissionIds.read(tables);

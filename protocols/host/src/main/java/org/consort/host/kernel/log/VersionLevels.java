@@ -52,7 +52,7 @@ public final class VersionLevels {
     /** The levels in a snapshot. */
     public static VersionLevels of(GroupSnapshot.Head head) {
         VersionLevels read = new VersionLevels();
-        read.read(ByteReader.of(head.duplicates()));
+        read.read(ByteReader.of(head.tables()));
         return read;
     }
 

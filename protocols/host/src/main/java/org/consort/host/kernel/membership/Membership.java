@@ -287,7 +287,7 @@ public final class Membership {
     }
 
     /**
-     * The version of the protocol that this member waited for is available. Its machine begins; at a joiner it begins with the first view
+     * The version of the protocol that this member waited for is available. Its instance begins; at a joiner it begins with the first view
      * that has the joiner in it.
      *
      * @throws IllegalArgumentException if it refuses the settings
@@ -326,6 +326,6 @@ public final class Membership {
                     .state(Group.State.BLOCKED, why + "; it stays, since no other member has the group's state");
             return;
         }
-        context.finish(End.RENEWED, why);
+        context.finish(End.MUST_REJOIN, why);
     }
 }

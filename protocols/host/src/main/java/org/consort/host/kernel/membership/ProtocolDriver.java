@@ -23,7 +23,7 @@ import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
 
-/** Gives the protocol machines their input: frames, the blocks that wait to be ordered, and what is known about links and failures. Group's thread. */
+/** Gives the protocol instances their input: frames, the blocks that wait to be ordered, and what is known about links and failures. Group's thread. */
 public final class ProtocolDriver implements MembershipListener {
 
     private static final Delivery[] LEVELS = {Delivery.ATOMIC, Delivery.RELIABLE, Delivery.BEST_EFFORT};
@@ -62,10 +62,10 @@ public final class ProtocolDriver implements MembershipListener {
         if (peer != null && frame.epoch() == (int) epochs.number()) {
             peer.reachedEpoch(epochs.number());
         }
-        Protocol machine = epochs.machine(frame);
-        boolean waits = machine instanceof ProtocolStandIn.Machine;
-        if (machine != null && !waits) {
-            machine.frame(frame.from(), slab, offset, length, context.now());
+        Protocol protocol = epochs.protocolFor(frame);
+        boolean waits = protocol instanceof ProtocolStandIn.Instance;
+        if (protocol != null && !waits) {
+            protocol.frame(frame.from(), slab, offset, length, context.now());
         } else if (context.isServing()
                 && (waits || !epochs.hasBegun(frame.epoch()))
                 && !early.add(frame, slab, offset, length)) {
@@ -76,7 +76,7 @@ public final class ProtocolDriver implements MembershipListener {
         }
     }
 
-    /** Reports to a machine that has just started which links are up. {@link #replayEarly} has to follow. */
+    /** Reports to a protocol instance that has just started which links are up. {@link #replayEarly} has to follow. */
     private void reportLinks(long now) {
         for (Peer peer : peers.members()) {
             if (peer.isReported(Fact.LINK_UP)) {
@@ -103,22 +103,22 @@ public final class ProtocolDriver implements MembershipListener {
         }
     }
 
-    private static void reportFailures(Peer peer, Protocol machine, long now) {
+    private static void reportFailures(Peer peer, Protocol protocol, long now) {
         if (peer.isSuspected()) {
-            machine.suspect(peer.id, true, now);
+            protocol.suspect(peer.id, true, now);
         }
         if (peer.isReported(Fact.CRASHED)) {
-            machine.crashed(peer.id, now);
+            protocol.crashed(peer.id, now);
         }
         if (peer.isReported(Fact.DIED_IN_CONTACT)) {
-            machine.diedInContact(peer.id, now);
+            protocol.diedInContact(peer.id, now);
         }
         if (peer.isReported(Fact.NEVER_ENTERED)) {
-            machine.neverEntered(peer.id, now);
+            protocol.neverEntered(peer.id, now);
         }
     }
 
-    /** Reports changes of the other members' status to the machines. */
+    /** Reports changes of the other members' status to the instances. */
     public void reportPeers(long now) {
         while (context.isServing() && peers.takeDirty()) {
             for (Peer peer : List.copyOf(peers.all())) {
@@ -155,8 +155,8 @@ public final class ProtocolDriver implements MembershipListener {
 
     /** Submits the waiting blocks to the protocol, as long as it accepts them. They carry this member's ordinal. */
     public void submitWaiting(int ordinal, long now) {
-        Protocol protocol = epochs.machine();
-        // A machine whose epoch has ended would take blocks that belong to the next one.
+        Protocol protocol = epochs.protocolOrNull();
+        // A protocol instance whose epoch has ended would take blocks that belong to the next one.
         if (protocol == null || epochs.isEnding()) {
             return;
         }

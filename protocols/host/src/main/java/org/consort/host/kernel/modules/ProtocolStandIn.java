@@ -32,7 +32,7 @@ public record ProtocolStandIn(String type, WireVersion wire) implements Protocol
 
     @Override
     public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
-        return new Machine();
+        return new Instance();
     }
 
     /**
@@ -40,7 +40,7 @@ public record ProtocolStandIn(String type, WireVersion wire) implements Protocol
      * nothing: it has acknowledged nothing, so there is nothing that it could forget. The {@link
      * org.consort.host.kernel.membership.ProtocolDriver} keeps the frames for it.
      */
-    public static final class Machine implements DurableProtocol {
+    public static final class Instance implements DurableProtocol {
 
         private Optional<EpochStart> kept = Optional.empty();
 

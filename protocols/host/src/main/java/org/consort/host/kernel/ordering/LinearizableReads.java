@@ -144,7 +144,7 @@ public final class LinearizableReads implements MembershipListener {
     /** Asks the protocol for all reads that wait. */
     public void ask(long nowNanos) {
         take(nowNanos);
-        Protocol protocol = epochs.machine();
+        Protocol protocol = epochs.protocolOrNull();
         if (protocol == null || waiting.isEmpty() || state.excluded().isPresent() || state.isFenced(nowNanos)) {
             return;
         }
@@ -226,7 +226,7 @@ public final class LinearizableReads implements MembershipListener {
                 : Optional.of(Duration.ofNanos(context.environment().nanoTime() - nanos));
     }
 
-    /** Another epoch has begun: the machine of the last one no longer answers what it was asked. */
+    /** Another epoch has begun: the instance of the last one no longer answers what it was asked. */
     private void resendRequests() {
         List<PendingRead> all = new ArrayList<>();
         asked.values().forEach(all::addAll);

@@ -67,7 +67,7 @@ public final class VoteAnswers implements MembershipListener {
     public void flush() {
         while (!unsent.isEmpty() && context.isServing()) {
             Map.Entry<Long, byte[]> answer = unsent.remove();
-            Protocol protocol = epochs.machine();
+            Protocol protocol = epochs.protocolOrNull();
             boolean collects = protocol != null && protocol.vote(answer.getKey(), ByteBuffer.wrap(answer.getValue()));
             if (!collects && answer.getValue().length > 0) {
                 submitOwn(answer.getKey(), answer.getValue());

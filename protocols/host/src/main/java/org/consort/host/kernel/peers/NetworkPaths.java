@@ -227,7 +227,7 @@ public final class NetworkPaths {
         try {
             context.executor().moveTo(main.channel.thread(), () -> context.guarded("the arrival", this::arrived));
         } catch (RejectedExecutionException e) {
-            context.finish(End.RENEWED, "transport '" + main.transport + "' was closed when this node moved to it");
+            context.finish(End.MUST_REJOIN, "transport '" + main.transport + "' was closed when this node moved to it");
         }
     }
 

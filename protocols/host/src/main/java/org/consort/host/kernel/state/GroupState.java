@@ -228,15 +228,15 @@ public final class GroupState implements GroupSnapshot.Source {
 
     private GroupSnapshot.Head head(
             VersionLevels levels, SubmissionIds submissionIds, List<Reassembler.Partial> partials) {
-        ByteWriter duplicates = new ByteWriter();
-        levels.write(duplicates);
-        applier.duplicates().write(duplicates);
-        submissionIds.write(duplicates);
-        lineage().write(duplicates);
+        ByteWriter tables = new ByteWriter();
+        levels.write(tables);
+        applier.duplicates().write(tables);
+        submissionIds.write(tables);
+        lineage().write(tables);
         ByteWriter voteBytes = new ByteWriter();
         vote.write(voteBytes);
         return new GroupSnapshot.Head(
-                epoch(), lastIndex(), namedStack(), view(), voteBytes.toBytes(), duplicates.toBytes(), partials);
+                epoch(), lastIndex(), namedStack(), view(), voteBytes.toBytes(), tables.toBytes(), partials);
     }
 
     // ---- the view
@@ -271,7 +271,7 @@ public final class GroupState implements GroupSnapshot.Source {
 
     /** True at a member, and at a node that has resumed the protocol from its log. */
     public boolean hasProtocol() {
-        return epochs.machine() != null;
+        return epochs.protocolOrNull() != null;
     }
 
     /** This member's ordinal in the view. */
@@ -410,7 +410,7 @@ public final class GroupState implements GroupSnapshot.Source {
         }
         adoptedEpoch = head.epoch();
         vote.read(ByteReader.of(head.vote()));
-        applier.adoptDuplicates(ByteReader.of(head.duplicates()));
+        applier.adoptTables(ByteReader.of(head.tables()));
         applier.reassembler().restore(head.partials());
         applier.begin(head.view(), head.lastIndex());
         context.counters().add(Count.TRANSFERS_RECEIVED);

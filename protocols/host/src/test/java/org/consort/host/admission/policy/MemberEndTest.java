@@ -17,7 +17,7 @@ class MemberEndTest {
         // cause, a trusted state, a distrusted one, a distrusted one that the others have taken over
         "LEFT, KEEP, RESCUE, DROP",
         "EXCLUDED, KEEP, RESCUE, DROP",
-        "RENEWED, KEEP, RESCUE, DROP",
+        "MUST_REJOIN, KEEP, RESCUE, DROP",
         "MOVED, KEEP, RESCUE, DROP",
         "PROTOCOL_FAILED, KEEP, RESCUE, DROP",
         "EJECTED, KEEP_FOR_FULL_TRANSFER, RESCUE, DROP",

@@ -31,9 +31,9 @@ class RecoveryPolicyTest {
     /** Node a has applied 100 entries and stored 110. Node b has applied more, but can't read its log. */
     @ParameterizedTest
     @CsvSource({"105, 1, a", "110, 1, a", "111, 1, b", "105, 2, b", "100, 2, a"})
-    void an_unread_log_prevails_only_if_no_readable_one_has_its_state(long index, long timeline, String winner) {
+    void an_unread_log_prevails_only_if_no_readable_one_has_its_state(long index, long termId, String winner) {
         Offer readable = offer(100, List.of(1L, 110L), 110, 1);
-        Offer unread = offer(index, List.of(), index, timeline);
+        Offer unread = offer(index, List.of(), index, termId);
 
         assertEquals(winner, forced(readable, unread));
     }
@@ -48,9 +48,9 @@ class RecoveryPolicyTest {
                         offer(105, List.of(), 105, 2)));
     }
 
-    private static Offer offer(long index, List<Long> tail, long lastIndex, long timeline) {
+    private static Offer offer(long index, List<Long> tail, long lastIndex, long termId) {
         StateCopy copy = new StateCopy(Kind.LOG, true, 1, 1, index, tail, Optional.empty());
-        return new Offer(0, copy, lastIndex, timeline, false, tail.isEmpty(), "");
+        return new Offer(0, copy, lastIndex, termId, false, tail.isEmpty(), "");
     }
 
     /** The node that continues if the operator insists at node a. */

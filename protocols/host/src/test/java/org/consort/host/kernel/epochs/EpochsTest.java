@@ -153,26 +153,26 @@ class EpochsTest {
     void frames_of_another_transport_than_the_epochs_go_nowhere() {
         NetworkPath other = path("other");
         log.epochs.begin(stack, new EpochStart(1, VIEW, 2, List.of()), 0);
-        Protocol past = log.epochs.machine();
+        Protocol past = log.epochs.protocolOrNull();
         log.epochs.end();
         log.epochs.advance(new ResolvedStack(stack.factory(), stack.settings(), other), VIEW, 1, 0);
-        assertNull(log.epochs.machine(frame(2, PATH)));
-        assertSame(log.epochs.machine(), log.epochs.machine(frame(2, other)));
-        assertNull(log.epochs.machine(frame(1, other)));
-        assertSame(past, log.epochs.machine(frame(1, PATH)));
+        assertNull(log.epochs.protocolFor(frame(2, PATH)));
+        assertSame(log.epochs.protocolOrNull(), log.epochs.protocolFor(frame(2, other)));
+        assertNull(log.epochs.protocolFor(frame(1, other)));
+        assertSame(past, log.epochs.protocolFor(frame(1, PATH)));
     }
 
     @Test
     void frames_of_a_past_epoch_go_to_its_machine_and_of_a_coming_one_nowhere() {
         log.epochs.begin(stack, new EpochStart(1, VIEW, 2, List.of()), 0);
-        Protocol past = log.epochs.machine();
+        Protocol past = log.epochs.protocolOrNull();
         log.epochs.end();
         log.epochs.advance(stack, VIEW, 1, 0);
-        assertSame(past, log.epochs.machine(frame(1, PATH)));
-        assertSame(log.epochs.machine(), log.epochs.machine(frame(2, PATH)));
-        assertNull(log.epochs.machine(frame(3, PATH)));
+        assertSame(past, log.epochs.protocolFor(frame(1, PATH)));
+        assertSame(log.epochs.protocolOrNull(), log.epochs.protocolFor(frame(2, PATH)));
+        assertNull(log.epochs.protocolFor(frame(3, PATH)));
         log.epochs.closeRetired();
-        assertNull(log.epochs.machine(frame(1, PATH)));
+        assertNull(log.epochs.protocolFor(frame(1, PATH)));
         assertTrue(log.epochs.hasBegun(1));
         assertFalse(log.epochs.hasBegun(3));
     }
