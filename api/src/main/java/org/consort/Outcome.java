@@ -32,8 +32,8 @@ public sealed interface Outcome<T> {
         }
         CompletableFuture<Outcome<T>> outcome = request.newIncompleteFuture();
         // Unlike whenComplete, handle does not wrap a failure in a new exception with a stack trace.
-        var unused = request.handle((value, thrown) -> complete(outcome, value, thrown));
-        var unusedToo = outcome.exceptionally(gaveUp -> {
+        request.handle((value, thrown) -> complete(outcome, value, thrown));
+        outcome.exceptionally(gaveUp -> {
             request.completeExceptionally(gaveUp);
             return null;
         });

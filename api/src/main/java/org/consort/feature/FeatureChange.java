@@ -76,7 +76,7 @@ public final class FeatureChange {
                             + " with a condition that selects the others");
         }
         if (!condition.isEmpty()) {
-            var unused = Condition.parse(condition);
+            Condition.parse(condition);
         }
         return new FeatureChange(action, name, archive, Optional.of(condition), timeout, dryRun, time);
     }

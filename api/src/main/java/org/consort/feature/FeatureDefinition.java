@@ -38,7 +38,7 @@ public record FeatureDefinition(String id, String json, List<BundleArtifact> bun
                     + MAX_BUNDLES + " bundles: split it into several features");
         }
         if (!where.isEmpty()) {
-            var unused = Condition.parse(where);
+            Condition.parse(where);
         }
     }
 

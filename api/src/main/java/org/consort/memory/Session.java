@@ -167,7 +167,7 @@ public final class Session {
             return awaitAsParty(name, parties);
         }
         CompletableFuture<Outcome<BarrierResult>> passed = release.newIncompleteFuture();
-        var unused = release.thenAccept(released -> {
+        release.thenAccept(released -> {
                     if (!released.isDone()) {
                         passed.complete(released.asFailure());
                     } else if (!passed.isDone()) {
@@ -190,8 +190,8 @@ public final class Session {
     private void arrive(String name, int parties, CompletableFuture<Outcome<BarrierResult>> passed) {
         CompletableFuture<Outcome<BarrierResult>> arrival = Outcome.of(awaitAsParty(name, parties));
         arrivals.put(passed, arrival);
-        var unused = arrival.thenAccept(reply -> party.reply(passed, reply));
-        var unusedToo = passed.whenComplete((reply, gaveUp) -> {
+        arrival.thenAccept(reply -> party.reply(passed, reply));
+        passed.whenComplete((reply, gaveUp) -> {
             arrival.cancel(false);
             arrivals.remove(passed);
         });

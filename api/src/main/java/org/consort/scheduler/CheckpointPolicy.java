@@ -36,7 +36,7 @@ public record CheckpointPolicy(String pattern, int copies) {
         if (copies < 1 || copies > MAX_COPIES) {
             throw new IllegalArgumentException(copies + " copies: use 1 to " + MAX_COPIES);
         }
-        var unused = compile(pattern);
+        compile(pattern);
     }
 
     /** Returns a matcher for paths that are relative to the job's directory. */

@@ -75,7 +75,7 @@ public final class Blocking {
         Waiter waiter = new Waiter(new CountDownLatch(1), System.nanoTime(), Math.max(0, timeoutNanos));
         // A future keeps its dependents until it completes. anyOf removes this one earlier, so polling leaks nothing.
         CompletableFuture<Void> gaveUp = new CompletableFuture<>();
-        var unused = CompletableFuture.anyOf(future, gaveUp)
+        CompletableFuture.anyOf(future, gaveUp)
                 .whenComplete((result, failure) -> waiter.done().countDown());
         try {
             waiter.await();
@@ -104,7 +104,7 @@ public final class Blocking {
         @Override
         public boolean block() {
             try {
-                var unused = done.await(timeoutNanos - (System.nanoTime() - startNanos), TimeUnit.NANOSECONDS);
+                done.await(timeoutNanos - (System.nanoTime() - startNanos), TimeUnit.NANOSECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

@@ -31,7 +31,7 @@ public final class ValueFuture<T> extends CallbackFuture<T> implements Outcome.S
     /** Returns a view of this future. */
     public static <T> CompletableFuture<T> of(CompletableFuture<Outcome<T>> outcome) {
         ValueFuture<T> view = new ValueFuture<>(outcome);
-        var unused = outcome.handle(view::completeFrom);
+        outcome.handle(view::completeFrom);
         return view;
     }
 
@@ -63,7 +63,7 @@ public final class ValueFuture<T> extends CallbackFuture<T> implements Outcome.S
     @Override
     public CompletableFuture<T> completeAsync(Supplier<? extends T> supplier, Executor executor) {
         requireNonNull(supplier, "supplier");
-        var unused = outcome.completeAsync(() -> new Outcome.Done<>(Receipt.NONE, supplier.get()), executor);
+        outcome.completeAsync(() -> new Outcome.Done<>(Receipt.NONE, supplier.get()), executor);
         return this;
     }
 
@@ -82,7 +82,7 @@ public final class ValueFuture<T> extends CallbackFuture<T> implements Outcome.S
     @Override
     public boolean isDone() {
         if (!super.isDone() && outcome.isDone()) {
-            var unused = outcome.handle(this::completeFrom);
+            outcome.handle(this::completeFrom);
         }
         return super.isDone();
     }

@@ -25,7 +25,7 @@ class BlockingTest {
                     CountDownLatch queued = new CountDownLatch(1);
                     AtomicInteger left = new AtomicInteger(10_000);
                     for (int i = left.get(); i > 0; i--) {
-                        var unused = CompletableFuture.runAsync(() -> {
+                        CompletableFuture.runAsync(() -> {
                             assertDoesNotThrow(() -> queued.await());
                             nested.addAndGet(Thread.currentThread().equals(waiter) ? 1 : 0);
                             if (left.decrementAndGet() == 0) {

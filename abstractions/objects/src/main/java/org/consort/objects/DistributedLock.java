@@ -55,12 +55,12 @@ public final class DistributedLock implements Lock {
     /** Acquires the lock. Waits for as long as it takes, even while the group is blocked. */
     @Override
     public void lock() {
-        var unused = acquire(Deadline.uninterruptible(Long.MAX_VALUE)).orElseThrow();
+        acquire(Deadline.uninterruptible(Long.MAX_VALUE)).orElseThrow();
     }
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
-        var unused = Deadline.orInterrupted(acquire(Deadline.interruptible(Long.MAX_VALUE)))
+        Deadline.orInterrupted(acquire(Deadline.interruptible(Long.MAX_VALUE)))
                 .orElseThrow();
     }
 

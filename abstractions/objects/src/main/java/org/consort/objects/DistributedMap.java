@@ -212,7 +212,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     @Override
     public int size() {
         // Waits until this node has a replica.
-        var unused = table.get(Key.of(0), Deadline.forRequest());
+        table.get(Key.of(0), Deadline.forRequest());
         TableInfo info = table.database().tables().get(table.name());
         return info == null ? 0 : (int) Math.min(info.rows(), Integer.MAX_VALUE);
     }
@@ -359,7 +359,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     /** Removes the entries that were written before this call, on any member. */
     @Override
     public void clear() {
-        var unused = table.read(Key.of(0));
+        table.read(Key.of(0));
         Iterator<Row> rows = table.rows(KeyRange.all(), Deadline::forRequest);
         while (rows.hasNext()) {
             Transaction.Builder batch = transaction();

@@ -55,7 +55,7 @@ final class Hold {
             lose(RELEASED);
         });
         session.add(this);
-        var unused = releaseSent.thenRun(() -> {
+        releaseSent.thenRun(() -> {
             session.remove(this);
             released.close();
             delay.close();
@@ -65,11 +65,9 @@ final class Hold {
     /** The holder gets most of the time to finish its work, and the rest to notice that it must stop. */
     private void nodeLeaves(Duration limit) {
         if (target.belongsToThread() && !acquirer.isAlive()) {
-            var unused = revoke().thenCompose(told -> giveUp());
+            revoke().thenCompose(told -> giveUp());
         } else {
-            Threads.schedule(limit.toNanos() / 4 * 3, () -> {
-                var unused = revoke();
-            });
+            Threads.schedule(limit.toNanos() / 4 * 3, () -> revoke());
         }
     }
 
@@ -103,7 +101,7 @@ final class Hold {
         if (end.complete(why)) {
             LOG.warn("CONSORT-O103 group={} {}", session.group().name(), why.orElseThrow());
         }
-        var unused = giveUp();
+        giveUp();
     }
 
     private Optional<String> lost(String cause) {
@@ -130,7 +128,7 @@ final class Hold {
         requireNonNull(listener, "listener");
         CompletableFuture<Void> returned = new CompletableFuture<>();
         listenerCalls.add(returned);
-        var unused = end.thenAccept(why -> why.ifPresent(reason -> ListenerPool.LOSSES.execute(() -> {
+        end.thenAccept(why -> why.ifPresent(reason -> ListenerPool.LOSSES.execute(() -> {
             ListenerPool.call(() -> listener.accept(reason));
             returned.complete(null);
         })));

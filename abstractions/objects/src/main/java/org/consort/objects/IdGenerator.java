@@ -59,7 +59,7 @@ public final class IdGenerator {
     /** One thread reserves the next block for all. After the deadline, the caller asks again. */
     private void replace(Block usedUp) {
         Deadline deadline = Deadline.forRequest();
-        var unused = table.session().inTurn(this, deadline, () -> {
+        table.session().inTurn(this, deadline, () -> {
             if (usedUp.equals(block.get())) {
                 block.set(reserve(Math.min(2 * usedUp.size(), LARGEST_BLOCK), deadline));
             }

@@ -90,8 +90,7 @@ public final class LeaderElection {
         Candidate candidate = new Candidate(requireNonNull(task, "task"));
         Registration delay = table.session().group().delayLeave(candidate::nodeLeaves);
         // Only its lease has to delay the leave.
-        var unused =
-                CompletableFuture.anyOf(candidate.withdrawn, candidate.ended).thenRun(delay::close);
+        CompletableFuture.anyOf(candidate.withdrawn, candidate.ended).thenRun(delay::close);
         candidate.thread.start();
         return candidate;
     }
@@ -182,7 +181,7 @@ public final class LeaderElection {
                         .withLock(lease.handle());
                 table.submit(announcement, Deadline.interruptible(Long.MAX_VALUE))
                         .orThrow();
-                var unusedNotice = withdrawn.thenRun(() -> retract(lease));
+                withdrawn.thenRun(() -> retract(lease));
                 if (!withdrawn.isDone() && lease.isValid()) {
                     task.run(lease);
                     Blocking.join(CompletableFuture.anyOf(withdrawn, interrupted));
@@ -199,7 +198,7 @@ public final class LeaderElection {
                         limit -> Blocking.awaitUninterruptibly(lease.hold().revoke(), limit.toNanos()));
                 lease.hold().release();
                 // The release may continue in the background, which ends with the bundle.
-                var unused = resigned.thenRun(resignation::close);
+                resigned.thenRun(resignation::close);
                 // The interrupt must not hit the next term.
                 Blocking.join(interrupted);
             }
@@ -208,7 +207,7 @@ public final class LeaderElection {
         /** The lock is held until the task has ended. Observers should not count on this leader meanwhile. */
         private void retract(Lease lease) {
             if (lease.isValid()) {
-                var unused = table.database()
+                table.database()
                         .submit(Transaction.builder()
                                 .delete(table.name(), key)
                                 .withLock(lease.handle())
@@ -218,7 +217,7 @@ public final class LeaderElection {
 
         private CompletableFuture<?> resign(LockHandle handle, CompletableFuture<Void> answered) {
             CompletableFuture<?> result = resign(table.database(), handle);
-            var unused = Outcome.of(result).thenAccept(outcome -> {
+            Outcome.of(result).thenAccept(outcome -> {
                 if (!table.session().isTransient(outcome) && !table.session().hasLeft()) {
                     answered.complete(null);
                 }

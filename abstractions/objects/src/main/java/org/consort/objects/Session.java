@@ -205,7 +205,7 @@ final class Session {
 
     private void sendUntilAnswered(
             Supplier<CompletableFuture<?>> request, CompletableFuture<Void> answered, long pauseNanos) {
-        var unused = Outcome.of(request.get()).thenAccept(outcome -> {
+        Outcome.of(request.get()).thenAccept(outcome -> {
             if (isTransient(outcome)) {
                 long nextNanos = Math.min(2 * pauseNanos, 10 * MAX_PAUSE_NANOS);
                 Threads.schedule(pauseNanos, () -> sendUntilAnswered(request, answered, nextNanos));
@@ -259,7 +259,7 @@ final class Session {
             }
         } finally {
             if (!isWatched) {
-                var unused = hold.giveUp();
+                hold.giveUp();
             }
         }
         return isWatched ? Optional.of(hold) : Optional.empty();
@@ -270,7 +270,7 @@ final class Session {
         // After a long wait, the grant may be as old as the request. The first answer may also be late, at the end of
         // an outage.
         for (int i = 0; i < 2 && System.nanoTime() - confirmedNanos.get() > leaseNanos / 4; i++) {
-            var unused = send(this::askForConfirmation, deadline);
+            send(this::askForConfirmation, deadline);
         }
         return whyExpired(request.member()).isEmpty();
     }
@@ -355,7 +355,7 @@ final class Session {
             return;
         }
         try {
-            var unused = askForConfirmation();
+            askForConfirmation();
             holds.forEach(Hold::check);
         } catch (RuntimeException e) {
             LOG.debug("group={} a lease could not be checked, and the next tick tries again", group.name(), e);

@@ -25,7 +25,7 @@ final class Threads {
     }
 
     static void schedule(long delayNanos, Runnable task) {
-        var unused = TIMER.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        TIMER.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
     }
 
     /** Returns a task that starts again after an {@link OutOfMemoryError}, which another thread may have caused. For tasks that nobody else would restart. */

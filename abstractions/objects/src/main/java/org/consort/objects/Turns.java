@@ -66,7 +66,7 @@ record Turns(Table table, Key key) {
                     () -> attempt.get().build().steps());
             mustQueue = outcome.isRejected(DatabaseError.CONFLICT);
         }
-        var unused = outcome.orThrow();
+        outcome.orThrow();
     }
 
     private Outcome<CommitResult> inTurn(LockRequest request, Supplier<List<TransactionStep>> prepare) {
@@ -86,8 +86,7 @@ record Turns(Table table, Key key) {
         } finally {
             HAS_TURN.remove();
             if (!isReleased) {
-                var unused =
-                        table.session().sendUntilAnswered(() -> table.database().unlock(turn));
+                table.session().sendUntilAnswered(() -> table.database().unlock(turn));
             }
         }
     }

@@ -91,7 +91,7 @@ public final class WorkQueue<T> {
 
     /** The number of items that are not acknowledged, including those that workers have. Takes time in proportion to that number. */
     public long size() {
-        var unused = table.read(prefix);
+        table.read(prefix);
         return table.scan(KeyRange.prefix(prefix), Deadline.forRequest()).count();
     }
 
@@ -131,7 +131,7 @@ public final class WorkQueue<T> {
         Registration leaveDelay = table.session().group().delayLeave(limit -> {});
         CompletableFuture<Outcome<Optional<Item>>> answer = new CompletableFuture<>();
         Transaction claim = Transaction.builder().claim(table.name(), prefix).build();
-        var unused = Outcome.of(table.database().submit(claim)).thenAccept(outcome -> {
+        Outcome.of(table.database().submit(claim)).thenAccept(outcome -> {
             Outcome<Optional<Item>> item =
                     outcome.map(result -> result.rows().get(0).map(row -> new Item(row, leaveDelay)));
             Optional<Item> claimed = item.isDone() ? item.orThrow() : Optional.empty();
@@ -208,9 +208,7 @@ public final class WorkQueue<T> {
 
         /** This member keeps its claim meanwhile. If it ends, the group frees the item. */
         private void requeueAfter(long millis) {
-            Threads.schedule(TimeUnit.MILLISECONDS.toNanos(millis), () -> {
-                var unused = requeue();
-            });
+            Threads.schedule(TimeUnit.MILLISECONDS.toNanos(millis), () -> requeue());
         }
 
         private CompletableFuture<Void> requeue() {

@@ -209,7 +209,7 @@ class DistributedLockTest {
                 isChecked.join();
             }
         });
-        var unused = consort.group("a").get(Database.class).unlock(held.lease().handle());
+        consort.group("a").get(Database.class).unlock(held.lease().handle());
         Caller.awaitLocks(consort.group("c"), 0);
 
         assertEquals(
@@ -238,7 +238,7 @@ class DistributedLockTest {
             Await.real(30_000).until("more than a lease has passed", () -> System.nanoTime() > untilNanos);
             assertTrue(lease.isValid());
 
-            var unused = group.get(Database.class).unlock(lease.handle());
+            group.get(Database.class).unlock(lease.handle());
 
             Await.real(30_000).until("it is lost", () -> !lease.isValid());
         } finally {

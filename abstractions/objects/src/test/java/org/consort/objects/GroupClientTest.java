@@ -133,7 +133,7 @@ class GroupClientTest {
         // In a callback, the answer can't arrive before the end.
         others.onRelease(lock, () -> {
             var outcome = Outcome.of(client.group().get(Database.class).lock(request));
-            var unused = client.close().thenRun(() -> events.add(String.valueOf(outcome.getNow(null))));
+            client.close().thenRun(() -> events.add(String.valueOf(outcome.getNow(null))));
         });
         others.unlock(lock).join();
         assertTrue(Caller.next(events).startsWith("Unknown"));
@@ -148,7 +148,7 @@ class GroupClientTest {
         Database database = client.group().get(Database.class);
         database.create("t").join();
         Semaphore end = new Semaphore(0);
-        var unused = database.transact(LockRequest.exclusive("t", Key.of("k")), context -> {
+        database.transact(LockRequest.exclusive("t", Key.of("k")), context -> {
             events.add("runs");
             end.acquireUninterruptibly();
             return 1;

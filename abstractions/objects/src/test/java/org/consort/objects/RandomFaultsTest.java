@@ -272,7 +272,7 @@ class RandomFaultsTest {
         if (lock.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
             try {
                 for (int i = 0; i < tasks; i++) {
-                    var unused = CompletableFuture.runAsync(() -> attempt(() -> lock(group, timeout, 0)));
+                    CompletableFuture.runAsync(() -> attempt(() -> lock(group, timeout, 0)));
                 }
                 holdAlone("lock", group, lock.lease());
             } finally {

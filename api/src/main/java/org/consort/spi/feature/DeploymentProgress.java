@@ -43,7 +43,7 @@ public final class DeploymentProgress {
     public DeploymentProgress(Features features, FeatureChange change, Consumer<String> lines) {
         this.lines = lines;
         this.result = features.submit(change, state -> states.offer(Optional.of(state)));
-        var unused = result.whenComplete((last, failure) -> states.offer(Optional.empty()));
+        result.whenComplete((last, failure) -> states.offer(Optional.empty()));
     }
 
     /** The future of {@link Features#submit}. */

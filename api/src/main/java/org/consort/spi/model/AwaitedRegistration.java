@@ -14,7 +14,7 @@ public final class AwaitedRegistration implements Registration {
     /** Creates a registration that passes each call on to the target, until the future completes. */
     public AwaitedRegistration(Registration target, CompletableFuture<?> ended) {
         this.target = target;
-        var unused = ended.thenRun(() -> this.target = () -> {});
+        ended.thenRun(() -> this.target = () -> {});
     }
 
     @Override

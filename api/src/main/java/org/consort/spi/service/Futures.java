@@ -52,7 +52,7 @@ public final class Futures {
         Object deferred = deferredType.getConstructor().newInstance();
         Method resolve = deferredType.getMethod("resolve", Object.class);
         Method fail = deferredType.getMethod("fail", Throwable.class);
-        var unused = future.whenComplete((value, failure) -> {
+        future.whenComplete((value, failure) -> {
             try {
                 if (failure == null) {
                     resolve.invoke(deferred, value);

@@ -135,7 +135,7 @@ public final class DemoMember implements GroupListener {
     private void submit(String token, int number, byte[] line) {
         MemberId self = group.self();
         long began = System.nanoTime();
-        var unused = Outcome.of(control.submit(Change.of(TYPE, TextState.argument(number, line))))
+        Outcome.of(control.submit(Change.of(TYPE, TextState.argument(number, line))))
                 .thenAccept(conclusion -> {
                     long micros = (System.nanoTime() - began) / 1000;
                     if (conclusion instanceof Outcome.Done<Decision> decided) {
@@ -153,7 +153,7 @@ public final class DemoMember implements GroupListener {
     }
 
     private void change(String protocol) {
-        var unused = Outcome.of(group.changeStack(ProtocolStack.of(protocol)))
+        Outcome.of(group.changeStack(ProtocolStack.of(protocol)))
                 .thenAccept(outcome -> link.send("stack " + outcome));
     }
 

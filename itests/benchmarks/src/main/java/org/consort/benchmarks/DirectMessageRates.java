@@ -114,7 +114,7 @@ public final class DirectMessageRates {
                         .transport(transport)
                         .seeds("127.0.0.1:" + FIRST_PORT)
                         .with("direct.inline", String.valueOf(name.equals("inline"))));
-                var unused = group.registerReceiver(message -> message.reply(message.payload()));
+                group.registerReceiver(message -> message.reply(message.payload()));
                 group.joined().join();
                 groups.put(name, group);
             }
@@ -164,7 +164,7 @@ public final class DirectMessageRates {
             if (!isOver()) {
                 sent.increment();
                 CompletableFuture<?> call = isStream ? other.send(payload) : other.ask(payload, TIMEOUT);
-                var unused = call.whenComplete((result, failure) -> {
+                call.whenComplete((result, failure) -> {
                     if (failure == null) {
                         next(other);
                     } else {
@@ -236,7 +236,9 @@ public final class DirectMessageRates {
         @Override
         public void frame(MemberId from, Slab slab, int offset, int length) {
             if (number == 0) {
-                var unused = length == TRIP_BYTES && offer(length);
+                if (length == TRIP_BYTES) {
+                    offer(length);
+                }
             } else if (sample.isOver()) {
                 sample.end();
             } else {

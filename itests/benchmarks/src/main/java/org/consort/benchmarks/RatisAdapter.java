@@ -67,7 +67,7 @@ final class RatisAdapter implements ProductAdapter {
 
     @Override
     public void submit(byte[] message) {
-        var unused = client.async()
+        client.async()
                 .send(Message.valueOf(UnsafeByteOperations.unsafeWrap(message)))
                 .whenComplete((reply, failure) -> {
                     if (failure != null) {

@@ -95,7 +95,7 @@ final class RetryingClient {
                 answers.drainPermits();
                 threads.execute(() -> attempt(done, answers));
                 if (!done.get()) {
-                    var unused = answers.tryAcquire(retry.toNanos(), TimeUnit.NANOSECONDS);
+                    answers.tryAcquire(retry.toNanos(), TimeUnit.NANOSECONDS);
                 }
             }
         } catch (InterruptedException e) {

@@ -107,7 +107,7 @@ class MessagingTest {
     /** Each message must have the next number. A request gets it back. */
     private static void count(Messenger messenger) {
         AtomicInteger next = new AtomicInteger();
-        var unused = messenger.registerReceiver(message -> {
+        messenger.registerReceiver(message -> {
             assertEquals(next.getAndIncrement(), message.payload().getInt());
             message.reply(message.payload());
         });

@@ -154,7 +154,7 @@ class ProbeTest extends ContainerFixture {
         Await.until("ready", () -> status(port, "ready") == 200, home::log);
         Files.createFile(home.folder().resolve("stall"));
         Curl message = new Curl("POST", "http://127.0.0.1:" + port + "/v1/groups/test/messages", "hello");
-        var unused = client.sendAsync(message.request(), HttpResponse.BodyHandlers.discarding());
+        client.sendAsync(message.request(), HttpResponse.BodyHandlers.discarding());
         Await.until("not ready", () -> status(port, "ready") == 503, home::log);
     }
 }

@@ -63,7 +63,7 @@ class ProtocolHangTest {
         faulty.get(Database.class).create("before").join();
         other.get(Database.class).create("before").join();
 
-        var unused = faulty.changeStack(ProtocolStack.of("faulty"));
+        faulty.changeStack(ProtocolStack.of("faulty"));
         await(
                 "the report",
                 () -> faulty.stateDetail().contains("hangs in protocol 'faulty' (class org.consort.testkit"));

@@ -37,7 +37,7 @@ final class RowLoad implements AutoCloseable {
         assertEquals(2, send(homes.get(0), "PUT", "", "").statusCode() / 100);
         writers = Executors.newScheduledThreadPool(homes.size());
         for (TestHome home : homes) {
-            var unused = writers.scheduleWithFixedDelay(() -> write(home), 0, 100, TimeUnit.MILLISECONDS);
+            writers.scheduleWithFixedDelay(() -> write(home), 0, 100, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -154,7 +154,7 @@ public final class ConsortExtension
                 new JvmEnvironment(name, run().directory().resolve("node-" + name), true, reporter));
         try {
             Group group = node.join(groupSettings(), models.toArray(ModelFactory[]::new));
-            var unused = group.listen(new Events());
+            group.listen(new Events());
             nodes.put(name, new TestNode(node, group, transport, reporter));
             return group;
         } catch (RuntimeException e) {
@@ -263,7 +263,7 @@ public final class ConsortExtension
                 if (System.nanoTime() - endNanos > 0) {
                     throw new AssertionError("waited " + TIMEOUT.toSeconds() + " s for " + what + states());
                 }
-                var unused = events.tryAcquire(
+                events.tryAcquire(
                         Math.max(1, events.availablePermits()), RECHECK_MILLIS, TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException e) {
@@ -352,7 +352,7 @@ public final class ConsortExtension
     }
 
     private TestNode node(String name) {
-        var unused = run();
+        run();
         TestNode node = nodes.get(name);
         if (node == null) {
             throw new IllegalArgumentException(

@@ -85,7 +85,7 @@ final class BankClient {
     }
 
     private void open(Database database) {
-        var unused = Outcome.of(database.create(TABLE)).thenAccept(reply -> {
+        Outcome.of(database.create(TABLE)).thenAccept(reply -> {
             Transaction.Builder all = Transaction.builder();
             Map<String, String> writes = new HashMap<>();
             for (int i = 0; i < ACCOUNTS; i++) {
@@ -93,7 +93,7 @@ final class BankClient {
                 writes.put(account(i).toString(), String.valueOf(EACH));
             }
             long called = bank.now();
-            var unusedToo = Outcome.of(database.submit(all.build()))
+            Outcome.of(database.submit(all.build()))
                     .thenAccept(done -> recordOutcome(new Request("opens", called, List.of(), writes), done));
         });
     }
@@ -106,7 +106,7 @@ final class BankClient {
         }
         long amount = random.between(1, 40);
         long called = bank.now();
-        var unused = Outcome.of(database.submit(Transaction.builder()
+        Outcome.of(database.submit(Transaction.builder()
                         .get(TABLE, from)
                         .get(TABLE, to)
                         .add(TABLE, from, -amount, 0)
@@ -137,7 +137,7 @@ final class BankClient {
         long called = bank.now();
         Map<String, String> writes = new HashMap<>();
         List<Access> reads = new ArrayList<>();
-        var unused = Outcome.of(database.transact(session -> {
+        Outcome.of(database.transact(session -> {
                     reads.clear();
                     Optional<Row> a = session.get(TABLE, from);
                     Optional<Row> b = session.get(TABLE, to);
@@ -164,7 +164,7 @@ final class BankClient {
         String value = name + "/" + number++;
         long called = bank.now();
         List<Access> reads = new ArrayList<>();
-        var unused = Outcome.of(database.transact(
+        Outcome.of(database.transact(
                         LockRequest.exclusive(TABLE, key).lease(Duration.ofMillis(500)), session -> {
                             reads.add(access(key, session.get(TABLE, key)));
                             session.put(TABLE, key, value.getBytes(StandardCharsets.UTF_8));
@@ -176,7 +176,7 @@ final class BankClient {
 
     private void count(Database database) {
         long called = bank.now();
-        var unused = Outcome.of(database.linearizableSnapshot()).thenAccept(reply -> {
+        Outcome.of(database.linearizableSnapshot()).thenAccept(reply -> {
             if (reply instanceof Outcome.Done<DatabaseSnapshot> done) {
                 try (DatabaseSnapshot reading = done.value()) {
                     List<Row> rows = reading.scan(TABLE, KeyRange.prefix("account"), 100);
@@ -200,7 +200,7 @@ final class BankClient {
         Key key = register();
         String value = name + "/" + number++;
         long called = bank.now();
-        var unused = Outcome.of(database.put(TABLE, key, value.getBytes(StandardCharsets.UTF_8)))
+        Outcome.of(database.put(TABLE, key, value.getBytes(StandardCharsets.UTF_8)))
                 .thenAccept(reply ->
                         recordOutcome(new Request("writes", called, List.of(), Map.of(key.toString(), value)), reply));
     }
@@ -210,7 +210,7 @@ final class BankClient {
         String value = name + "/" + number++;
         Optional<Row> before = database.get(TABLE, key);
         long called = bank.now();
-        var unused = Outcome.of(database.putIfRevision(
+        Outcome.of(database.putIfRevision(
                         TABLE, key, before.map(Row::revision).orElse(0L), value.getBytes(StandardCharsets.UTF_8)))
                 .thenAccept(reply -> recordOutcome(
                         new Request("exchanges", called, List.of(access(key, before)), Map.of(key.toString(), value)),
@@ -221,7 +221,7 @@ final class BankClient {
         Key key = register();
         long called = bank.now();
         long has = database.revision();
-        var unused = Outcome.of(database.read(TABLE, key)).thenAccept(reply -> {
+        Outcome.of(database.read(TABLE, key)).thenAccept(reply -> {
             if (reply instanceof Outcome.Done<Optional<Row>> done) {
                 long at = done.receipt().index() == BankWorkload.HAS
                         ? Math.max(has, done.value().map(Row::revision).orElse(0L))
@@ -238,7 +238,7 @@ final class BankClient {
         LockRequest request = LockRequest.exclusive(TABLE, vault)
                 .lease(Duration.ofMillis(random.between(1, 80)))
                 .timeout(Duration.ofMillis(random.between(0, 400)));
-        var unused = Outcome.of(database.lock(request)).thenAccept(reply -> {
+        Outcome.of(database.lock(request)).thenAccept(reply -> {
             if (reply instanceof Outcome.Done<LockHandle> done) {
                 bank.locks.granted(vault.toString(), done.value().token().index());
                 held.add(done.value());
@@ -256,7 +256,7 @@ final class BankClient {
         String vault = vaults.get(grant);
         if (random.chance(0.2)) {
             held.remove(grant);
-            var unused = database.unlock(grant);
+            database.unlock(grant);
             return;
         }
         String value = name + "/" + number++;
@@ -265,7 +265,7 @@ final class BankClient {
                 .withLock(grant)
                 .build();
         long called = bank.now();
-        var unused = Outcome.of(database.submit(write)).thenAccept(reply -> {
+        Outcome.of(database.submit(write)).thenAccept(reply -> {
             if (reply instanceof Outcome.Done<CommitResult> done) {
                 bank.locks.wrote(vault, grant.token().index(), revision(done));
             }

@@ -67,7 +67,7 @@ final class BankWorkload extends WrappedFactory {
         Database api = (Database) model.api();
         BankClient client = new BankClient(this, random.split(), "c" + ++clients);
         Watch watch = Watch.of(BankClient.TABLE, KeyRange.all());
-        var unused = api.watch(watch, new RecordingListener(watches.listener("listener " + clients)));
+        api.watch(watch, new RecordingListener(watches.listener("listener " + clients)));
         return new Model() {
             @Override
             public Object api() {

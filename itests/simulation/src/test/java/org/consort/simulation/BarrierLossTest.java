@@ -76,7 +76,7 @@ class BarrierLossTest {
             }
             waits = true;
             String name = namesEachStep ? "step" + step : "step";
-            var unused = Outcome.of(group.get(Memory.class).awaitBarrier(name, PARTIES))
+            Outcome.of(group.get(Memory.class).awaitBarrier(name, PARTIES))
                     .thenAccept(outcome -> {
                         waits = false;
                         step += outcome.isDone() ? 1 : 0;

@@ -54,7 +54,7 @@ final class CollectivesWorkload implements Application {
     }
 
     private void start(Process process, CompletableFuture<Communicator> starting) {
-        var unused = Outcome.of(starting).thenAccept(outcome -> {
+        Outcome.of(starting).thenAccept(outcome -> {
             if (!(outcome instanceof Outcome.Done<Communicator> done)) {
                 started(process);
             } else if (done.value().members().size() < SIZE - 1) {
@@ -68,7 +68,7 @@ final class CollectivesWorkload implements Application {
 
     private void call(Process process, Communicator on, int number) {
         Position position = new Position(on.id(), number);
-        var unused = Outcome.of(operation(on, new SeededRandom(on.id() * 100_003 + number)))
+        Outcome.of(operation(on, new SeededRandom(on.id() * 100_003 + number)))
                 .thenAccept(outcome -> {
                     if (outcome instanceof Outcome.Done<Boolean> isRight) {
                         agree(position, isRight.value() ? "done by " + on.members() : "a wrong result");

@@ -173,7 +173,7 @@ class DamagedDisksTest {
 
         private void write(Process process, int number) {
             String name = "write-" + process.name() + number;
-            var unused = process.group().get(Database.class).create(name).thenRun(() -> acknowledged.add(name));
+            process.group().get(Database.class).create(name).thenRun(() -> acknowledged.add(name));
             process.after(40, () -> write(process, number + 1));
         }
 

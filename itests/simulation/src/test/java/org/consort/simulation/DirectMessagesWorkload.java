@@ -70,7 +70,7 @@ final class DirectMessagesWorkload implements Application {
     @Override
     public void started(Process process) {
         Set<MemberId> view = new HashSet<>();
-        var unused = process.group().listen(new GroupListener() {
+        process.group().listen(new GroupListener() {
             @Override
             public boolean wantsMessages() {
                 return false;
@@ -82,7 +82,7 @@ final class DirectMessagesWorkload implements Application {
                 next.members().forEach(member -> view.add(member.id()));
             }
         });
-        var unusedToo = process.group().registerReceiver(message -> {
+        process.group().registerReceiver(message -> {
             check(view.contains(message.sender()), () -> "SenderInView: " + message + " in " + view);
             receive(process, message);
         });
@@ -112,7 +112,7 @@ final class DirectMessagesWorkload implements Application {
         if (!future.isDone()) {
             call.number = accepted.merge(call.pair, 1, Integer::sum);
         }
-        var unused = Outcome.of(future).thenAccept(outcome -> {
+        Outcome.of(future).thenAccept(outcome -> {
             call.outcome = Optional.of(outcome);
             if (outcome instanceof Outcome.Done<?> done && done.value() != null) {
                 check(payload.equals(done.value()), () -> "Integrity: the reply to " + call);

@@ -114,13 +114,11 @@ final class DurableScenario implements Application {
     }
 
     private static CompletableFuture<?> submitUntilDone(Process process, CompletableFuture<Object> done) {
-        var unused = Outcome.of(process.group().submit(ByteBuffer.allocate(1))).thenAccept(outcome -> {
+        Outcome.of(process.group().submit(ByteBuffer.allocate(1))).thenAccept(outcome -> {
             if (outcome.isDone()) {
                 done.complete(outcome);
             } else {
-                process.after(20, () -> {
-                    var unusedAgain = submitUntilDone(process, done);
-                });
+                process.after(20, () -> submitUntilDone(process, done));
             }
         });
         return done;
@@ -222,9 +220,7 @@ final class DurableScenario implements Application {
             Function<Group, CompletableFuture<?>> request,
             Predicate<Outcome<?>> isRight) {
         AtomicReference<Outcome<?>> outcome = new AtomicReference<>(new Outcome.Unknown<>("no answer"));
-        steps.add(new Step(nowMillis, node, group -> {
-            var unused = Outcome.of(request.apply(group)).thenAccept(outcome::set);
-        }));
+        steps.add(new Step(nowMillis, node, group -> Outcome.of(request.apply(group)).thenAccept(outcome::set)));
         long dueMillis = pause(millis).nowMillis;
         steps.add(new Step(dueMillis, node, group -> {
             if (!isRight.test(outcome.get())) {

@@ -83,13 +83,13 @@ final class EquilibriumClient {
     }
 
     private static void open(Agreements to) {
-        var unusedJoin = to.seen().open();
-        var unusedMidpoint = to.middle().open();
-        var unusedAverage = to.mean().open();
+        to.seen().open();
+        to.middle().open();
+        to.mean().open();
     }
 
     private <T> void subscribe(Agreement<T> agreement) {
-        var unused = agreement.onSettled(
+        agreement.onSettled(
                 EPSILON,
                 now -> all.settledValuesAgree.observed(
                         name, agreement.name(), now.settled().orElseThrow(), now.value()));
@@ -143,7 +143,7 @@ final class EquilibriumClient {
 
     private <T> void freeze(Agreement<T> agreement, Consumer<T> check) {
         openFreezes++;
-        var unused = Outcome.of(agreement.freeze()).thenAccept(outcome -> {
+        Outcome.of(agreement.freeze()).thenAccept(outcome -> {
             openFreezes--;
             if (outcome instanceof Outcome.Done<T> done) {
                 all.frozen++;

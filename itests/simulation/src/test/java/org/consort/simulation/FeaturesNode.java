@@ -108,7 +108,7 @@ final class FeaturesNode {
         FeaturesRequest request = new FeaturesRequest(process.group().self(), change);
         pending.add(request);
         run.checker.submitted(request);
-        var unused = features.submit(change).whenComplete((result, failure) -> {
+        features.submit(change).whenComplete((result, failure) -> {
             pending.remove(request);
             if (failure == null) {
                 run.checker.answered(request, result);

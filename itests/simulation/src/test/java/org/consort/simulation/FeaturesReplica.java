@@ -96,7 +96,7 @@ final class FeaturesReplica implements StateMachine {
     private CompletableFuture<Outcome<ByteBuffer>> submit(ByteBuffer entry, Delivery level) {
         OptionalLong chunk = FeaturesRequest.chunkIn(entry);
         if (chunk.isPresent() && run.flaw == FeaturesFlaw.REPEATS_CHUNKS) {
-            var unused = submitOnce(entry.duplicate(), level, chunk);
+            submitOnce(entry.duplicate(), level, chunk);
         }
         return submitOnce(entry, level, chunk);
     }

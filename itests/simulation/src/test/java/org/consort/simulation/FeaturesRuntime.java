@@ -99,7 +99,7 @@ final class FeaturesRuntime implements FeatureRuntime {
 
     private static CompletableFuture<Void> withoutResult(CompletableFuture<Integer> answer) {
         CompletableFuture<Void> result = answer.thenAccept(primaries -> {});
-        var unused = result.whenComplete((nothing, failure) -> answer.cancel(true));
+        result.whenComplete((nothing, failure) -> answer.cancel(true));
         return result;
     }
 

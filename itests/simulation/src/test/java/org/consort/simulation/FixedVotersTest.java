@@ -245,7 +245,7 @@ class FixedVotersTest {
         List<Integer> voters = new ArrayList<>();
         ClusterSim.runOnce(DurableScenario.PLAN, new DurableScenario(2, 5).schedule, Trace.none(), process -> {
                     Group group = process.group();
-                    var unused = group.joined()
+                    group.joined()
                             .thenCompose(view -> group.submit(ByteBuffer.allocate(1)))
                             .thenRun(() -> voters.add(group.status().voters().size()));
                 })

@@ -168,7 +168,7 @@ class FullLinkTest {
             sent.add(ByteBuffer.wrap(message));
         }
         List<ByteBuffer> received = new ArrayList<>();
-        var unused = users.get(2).group.listen(new GroupListener() {
+        users.get(2).group.listen(new GroupListener() {
             @Override
             public void onMessage(Message message) {
                 received.add(message.payload());
@@ -177,9 +177,7 @@ class FullLinkTest {
 
         users.get(1)
                 .machine
-                .execute(() -> sent.forEach(message -> {
-                    var unusedToo = users.get(1).group.submit(message.duplicate());
-                }));
+                .execute(() -> sent.forEach(message -> users.get(1).group.submit(message.duplicate())));
         pass(1000);
 
         assertEquals(sent, received);
@@ -207,9 +205,7 @@ class FullLinkTest {
             pass(3000);
             users.add(new User(machine, machine.group().orElseThrow()));
         }
-        machines.get(0).execute(() -> {
-            var unused = users.get(0).group.get(Database.class).create("small");
-        });
+        machines.get(0).execute(() -> users.get(0).group.get(Database.class).create("small"));
         pass(100);
         users.forEach(user -> user.machine.execute(user::confirm));
         pass(1500);
@@ -247,14 +243,14 @@ class FullLinkTest {
         }
 
         private void send(ByteBuffer payload, Delivery level) {
-            var unused = group.submit(payload, level).whenComplete((receipt, refusal) -> {
+            group.submit(payload, level).whenComplete((receipt, refusal) -> {
                 sentBytes += refusal == null ? payload.remaining() : 0;
                 later(refusal == null ? 0 : 100, () -> send(payload, level));
             });
         }
 
         void confirm() {
-            var unused = group.readPoint();
+            group.readPoint();
             group.sinceConfirmed()
                     .ifPresent(time -> longestSilenceMillis = Math.max(longestSilenceMillis, time.toMillis()));
             later(100, this::confirm);
@@ -262,7 +258,7 @@ class FullLinkTest {
 
         void write() {
             long beganNanos = site.clock().nowNanos();
-            var unused = group.get(Database.class)
+            group.get(Database.class)
                     .put("small", Key.of(machine.name()), new byte[8])
                     .whenComplete((revision, refusal) -> {
                         writeMillis.add(

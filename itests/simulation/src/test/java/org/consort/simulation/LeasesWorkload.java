@@ -44,11 +44,11 @@ final class LeasesWorkload implements Application {
         process.after(60, () -> {
             Database database = process.group().get(Database.class);
             long asked = process.nowNanos();
-            var unused = Outcome.of(database.grantLease(TABLE, TIME)).thenAccept(outcome -> {
+            Outcome.of(database.grantLease(TABLE, TIME)).thenAccept(outcome -> {
                 if (outcome instanceof Outcome.Done<Long> lease) {
                     claim(process, lease.value(), asked);
                 } else {
-                    var unusedToo = Outcome.of(database.create(TABLE)).thenRun(() -> started(process));
+                    Outcome.of(database.create(TABLE)).thenRun(() -> started(process));
                 }
             });
         });
@@ -65,7 +65,7 @@ final class LeasesWorkload implements Application {
                         Transaction.builder())
                 .scan(TABLE, KeyRange.all(), 2)
                 .build();
-        var unused = Outcome.of(process.group().get(Database.class).submit(claim))
+        Outcome.of(process.group().get(Database.class).submit(claim))
                 .thenAccept(outcome -> {
                     if (outcome instanceof Outcome.Done<CommitResult> done && hasWon(done.value())) {
                         Term term = new Term();
@@ -93,7 +93,7 @@ final class LeasesWorkload implements Application {
     private void renew(Process process, long lease, Term term, int left) {
         process.after(100, () -> {
             long asked = process.nowNanos();
-            var unused = Outcome.of(process.group().get(Database.class).renewLease(TABLE, lease))
+            Outcome.of(process.group().get(Database.class).renewLease(TABLE, lease))
                     .thenAccept(outcome -> {
                         if (outcome.isDone()) {
                             term.promisedNanos = asked + TIME.toNanos();

@@ -36,7 +36,7 @@ final class LitmusThread {
 
     void prompt(Memory memory) {
         if (memory.regions().isEmpty()) {
-            var unused = memory.create(LitmusModel.REGION, LitmusModel.SIZE);
+            memory.create(LitmusModel.REGION, LitmusModel.SIZE);
             return;
         }
         if (session.isEmpty()) {

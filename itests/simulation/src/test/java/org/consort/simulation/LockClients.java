@@ -92,7 +92,7 @@ final class LockClients {
                     || now - Math.max(grantedNanos, confirmedNanos) >= leaseNanos) {
                 release();
             } else {
-                var unused = group.readPoint().thenRun(() -> confirmedNanos = Math.max(confirmedNanos, now));
+                group.readPoint().thenRun(() -> confirmedNanos = Math.max(confirmedNanos, now));
             }
         }
 
@@ -101,7 +101,7 @@ final class LockClients {
             handle = Optional.empty();
             owner = group.self();
             isWaiting = true;
-            var unused = Outcome.of(Outcome.of(database.create(TABLE))
+            Outcome.of(Outcome.of(database.create(TABLE))
                             .thenCompose(exists -> database.lock(LockRequest.exclusive(TABLE, Key.of("job")))))
                     .thenAccept(outcome -> {
                         isWaiting = false;
@@ -115,7 +115,7 @@ final class LockClients {
         private void release() {
             isReleasing = true;
             isWaiting = true;
-            var unused = Outcome.of(group.get(Database.class).unlock(handle.orElseThrow()))
+            Outcome.of(group.get(Database.class).unlock(handle.orElseThrow()))
                     .thenAccept(outcome -> {
                         isWaiting = false;
                         if (outcome.isDone() || outcome instanceof Outcome.Rejected) {

@@ -62,7 +62,7 @@ final class MemoryClient {
             begin(memory);
         }
         if (memory.regions().size() < 2) {
-            var unused = List.of(memory.create(ONE, SIZE), memory.create(TWO, SIZE / 2));
+            List.of(memory.create(ONE, SIZE), memory.create(TWO, SIZE / 2));
             return;
         }
         try {
@@ -107,8 +107,7 @@ final class MemoryClient {
 
     private void release(Session mine) {
         AcknowledgedWrites.Release release = notes.releases();
-        var unused =
-                Outcome.of(mine.release()).thenAccept(reply -> notes.recordOutcome(release, reply, Map.of(), Map.of()));
+        Outcome.of(mine.release()).thenAccept(reply -> notes.recordOutcome(release, reply, Map.of(), Map.of()));
     }
 
     private void writeVolatile(Session mine) {
@@ -116,13 +115,13 @@ final class MemoryClient {
         long value = shared.value();
         notes.writes(cell, value);
         AcknowledgedWrites.Release release = notes.releases();
-        var unused = Outcome.of(region(mine, cell).setVolatile(NumberType.LONG, offset(cell), value))
+        Outcome.of(region(mine, cell).setVolatile(NumberType.LONG, offset(cell), value))
                 .thenAccept(reply -> notes.recordOutcome(release, reply, Map.of(), Map.of()));
     }
 
     private void add(Session mine) {
         AcknowledgedWrites.Release release = notes.releases();
-        var unused = Outcome.of(region(mine, COUNTER).getAndAdd(NumberType.LONG, offset(COUNTER), 1L))
+        Outcome.of(region(mine, COUNTER).getAndAdd(NumberType.LONG, offset(COUNTER), 1L))
                 .thenAccept(reply -> {
                     long before = reply instanceof Outcome.Done<Long> done ? done.value() : 0;
                     notes.recordOutcome(release, reply, Map.of(COUNTER, before), Map.of(COUNTER, before + 1));
@@ -133,7 +132,7 @@ final class MemoryClient {
         long expected = region(mine, EXCHANGED).getLong(offset(EXCHANGED));
         long value = shared.value();
         AcknowledgedWrites.Release release = notes.releases();
-        var unused = Outcome.of(
+        Outcome.of(
                         region(mine, EXCHANGED).compareAndExchange(NumberType.LONG, offset(EXCHANGED), expected, value))
                 .thenAccept(reply -> {
                     long before = reply instanceof Outcome.Done<Long> done ? done.value() : 0;
@@ -151,7 +150,7 @@ final class MemoryClient {
             return;
         }
         long called = shared.now();
-        var unused = Outcome.of(region(mine, cell).getVolatile(NumberType.LONG, offset(cell)))
+        Outcome.of(region(mine, cell).getVolatile(NumberType.LONG, offset(cell)))
                 .thenAccept(reply -> {
                     if (reply instanceof Outcome.Done<Long> done) {
                         shared.order.ordered(new Operation(
@@ -171,7 +170,7 @@ final class MemoryClient {
         if (notes.own(cell).isPresent()) {
             return;
         }
-        var unused = Outcome.of(region(mine, cell).getAcquire(NumberType.LONG, offset(cell)))
+        Outcome.of(region(mine, cell).getAcquire(NumberType.LONG, offset(cell)))
                 .thenAccept(reply -> {
                     if (reply instanceof Outcome.Done<Long> done) {
                         shared.order.read(name, cell, done.value(), Optional.empty());
@@ -189,7 +188,7 @@ final class MemoryClient {
     private void meet(Memory memory, Session mine) {
         if (waits) {
             if (random.chance(0.1)) {
-                var unused = memory.leaveBarrier(BARRIER);
+                memory.leaveBarrier(BARRIER);
             }
             return;
         }
@@ -198,7 +197,7 @@ final class MemoryClient {
         shared.arrives();
         CompletableFuture<Outcome<BarrierResult>> passed =
                 Outcome.of(memory.awaitBarrier(BARRIER, MemoryWorkload.PARTIES));
-        var unused = passed.thenAccept(reply -> {
+        passed.thenAccept(reply -> {
             waits = false;
             if (reply instanceof Outcome.Done<BarrierResult> done) {
                 shared.passed(name, done.value());

@@ -74,7 +74,7 @@ final class NotesClient {
         String note = name + "-" + ++number;
         workload.of(service).called(note);
         open.computeIfAbsent(service, s -> new HashSet<>()).add(note);
-        var unused = services.proxy(Notebook.class, service).add(note).whenComplete((place, failure) -> {
+        services.proxy(Notebook.class, service).add(note).whenComplete((place, failure) -> {
             open.getOrDefault(service, Set.of()).remove(note);
             if (failure == null) {
                 workload.of(service)
@@ -93,7 +93,7 @@ final class NotesClient {
     void read(String service, Optional<MemberId> last) {
         long called = workload.now();
         Set<String> before = Set.copyOf(open.getOrDefault(service, Set.of()));
-        var unused = services.proxy(Notebook.class, service).all().whenComplete((page, failure) -> {
+        services.proxy(Notebook.class, service).all().whenComplete((page, failure) -> {
             if (failure == null) {
                 workload.of(service).read(name, page.lineage(), page.notes(), called);
                 before.stream()

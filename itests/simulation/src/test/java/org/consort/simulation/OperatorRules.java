@@ -130,7 +130,7 @@ final class OperatorRules {
         if (unserved.open++ == 0) {
             unserved.openNanos = askedNanos;
         }
-        var unused = Outcome.of(submit(client.group, kind, name)).thenAccept(outcome -> {
+        Outcome.of(submit(client.group, kind, name)).thenAccept(outcome -> {
             unserved.open--;
             if (!outcome.isDone()) {
                 unserved.lastRefusedNanos = Math.max(unserved.lastRefusedNanos, askedNanos);

@@ -519,9 +519,7 @@ final class OperatorRun {
     private <T> Outcome<T> ask(SimMachine machine, Function<Group, CompletableFuture<T>> request) {
         Optional<Group> asked = machine.group();
         CompletableFuture<Outcome<T>> outcome = new CompletableFuture<>();
-        machine.execute(() -> {
-            var unused = Outcome.of(request.apply(asked.orElseThrow())).thenAccept(outcome::complete);
-        });
+        machine.execute(() -> Outcome.of(request.apply(asked.orElseThrow())).thenAccept(outcome::complete));
         await(
                 "an answer from " + machine.name(),
                 () -> outcome.isDone() || asked.isEmpty() || !machine.group().equals(asked));
@@ -588,9 +586,7 @@ final class OperatorRun {
         if (!voters.equals(wanted) && !isChangingVoters) {
             isChangingVoters = true;
             clock.after(300 * VirtualClock.MILLI, () -> isChangingVoters = false);
-            roster.get(0).execute(() -> {
-                var unused = group.changeVoters(namesOutside(voters, wanted), namesOutside(wanted, voters));
-            });
+            roster.get(0).execute(() -> group.changeVoters(namesOutside(voters, wanted), namesOutside(wanted, voters)));
         }
         return voters.equals(wanted);
     }

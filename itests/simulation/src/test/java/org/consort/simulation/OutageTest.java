@@ -177,7 +177,7 @@ class OutageTest {
                 byte[] now =
                         ByteBuffer.allocate(Long.BYTES).putLong(nowMillis()).array();
                 Key key = Key.of(process.name() + nowMillis());
-                var unused = List.of(
+                List.of(
                         database.create("t"),
                         database.submit(Transaction.builder()
                                 .put("t", key, now, Duration.ofMillis(LIFE_MILLIS))

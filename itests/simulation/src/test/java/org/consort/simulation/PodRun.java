@@ -187,7 +187,7 @@ final class PodRun {
     private void delete(SimMachine pod) {
         rules.observe(pod);
         pods.remove(pod);
-        var unused = pod.stop();
+        pod.stop();
         await(pod.name() + " stops", () -> !pod.runs());
         rules.forget(pod);
         unlist(pod);

@@ -189,16 +189,13 @@ class PodTest {
     }
 
     private void cut(String one, String... others) {
-        Stream.of(others).forEach(other -> {
-            var unused = site.cut(site.machine(one), site.machine(other));
-        });
+        Stream.of(others).forEach(other -> site.cut(site.machine(one), site.machine(other)));
     }
 
     private void passWithLocks(int seconds) {
         for (int step = 0; step < 10 * seconds; step++) {
             site.clock().runUntil(site.clock().nowNanos() + 100 * VirtualClock.MILLI);
-            var unused =
-                    locks.step(Stream.of("a", "d", "e", "f").map(site::machine).toList());
+            locks.step(Stream.of("a", "d", "e", "f").map(site::machine).toList());
         }
     }
 
@@ -254,7 +251,7 @@ class PodTest {
         list("c");
         pass(20);
         for (String removed : List.of("a", "b")) {
-            var unused = site.cut(site.machine(removed), site.machine("c"));
+            site.cut(site.machine(removed), site.machine("c"));
             site.machine(removed).pause(4_000);
         }
         pass(5);
@@ -365,9 +362,7 @@ class PodTest {
 
     private <T> Outcome<T> ask(String name, Function<Group, CompletableFuture<T>> request) {
         CompletableFuture<Outcome<T>> outcome = new CompletableFuture<>();
-        site.machine(name).execute(() -> {
-            var unused = Outcome.of(request.apply(group(name))).thenAccept(outcome::complete);
-        });
+        site.machine(name).execute(() -> Outcome.of(request.apply(group(name))).thenAccept(outcome::complete));
         pass(6);
         return outcome.getNow(new Outcome.Unknown<>("no answer"));
     }

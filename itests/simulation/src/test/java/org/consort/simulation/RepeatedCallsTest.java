@@ -73,7 +73,7 @@ class RepeatedCallsTest {
         public void started(Process process) {
             Services services = process.group().get(Services.class);
             if (!process.name().equals("e")) {
-                var unused = services.replicate(Counter.class, "counter", new PlainCounter())
+                services.replicate(Counter.class, "counter", new PlainCounter())
                         .using(algorithm);
             }
             callLater(process, (ServiceInvoker) services);
@@ -87,7 +87,7 @@ class RepeatedCallsTest {
                         .findFirst()
                         .orElse(0);
                 int id = random.chance(0.3) ? random.below(open + 1) : open;
-                var unused = services.invoke(new JsonCall("counter", "increment", List.of(), "id" + id))
+                services.invoke(new JsonCall("counter", "increment", List.of(), "id" + id))
                         .thenAccept(result -> results.computeIfAbsent(id, first -> new HashSet<>())
                                 .add(result));
                 if (!isQuiescent()) {

@@ -92,7 +92,7 @@ class RescueFileTest {
 
         private void write(Process process, int number) {
             String name = process.name() + number;
-            var unused = process.group().get(Database.class).create(name).thenRun(() -> acknowledged.add(name));
+            process.group().get(Database.class).create(name).thenRun(() -> acknowledged.add(name));
             if (number < 50) {
                 process.after(40, () -> write(process, number + 1));
             }

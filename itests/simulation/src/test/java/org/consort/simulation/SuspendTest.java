@@ -58,7 +58,7 @@ class SuspendTest {
         c.kill(false);
         write(a, "new");
         for (SimMachine machine : List.of(b, a)) {
-            var unused = machine.stop();
+            machine.stop();
             pass(1_000);
         }
 
@@ -133,16 +133,12 @@ class SuspendTest {
         Path blocked = block(c);
         List<Runnable> repairs = List.of(site.cut(c, a), site.cut(c, b));
         pass(2_000);
-        c.execute(() -> {
-            var unused = group(c).changeStack(group(c).stack(), Force.IF_BLOCKED);
-        });
+        c.execute(() -> group(c).changeStack(group(c).stack(), Force.IF_BLOCKED));
         pass(1_000);
         write(c, "c");
         // The side that was forced more often prevails.
         for (int i = 0; i < 2; i++) {
-            a.execute(() -> {
-                var unused = group(a).changeStack(group(a).stack(), Force.EVEN_IF_ORDERING);
-            });
+            a.execute(() -> group(a).changeStack(group(a).stack(), Force.EVEN_IF_ORDERING));
             pass(2_000);
         }
         repairs.forEach(Runnable::run);
@@ -171,14 +167,12 @@ class SuspendTest {
     }
 
     private void suspend(SimMachine machine, long awayMillis, GroupSettings next) {
-        var unused = machine.refresh(List.of(), awayMillis, () -> next);
+        machine.refresh(List.of(), awayMillis, () -> next);
         pass(500);
     }
 
     private void write(SimMachine machine, String table) {
-        machine.execute(() -> {
-            var unused = group(machine).get(Database.class).create(table);
-        });
+        machine.execute(() -> group(machine).get(Database.class).create(table));
         pass(500);
         assertTrue(tables(machine).contains(table));
     }

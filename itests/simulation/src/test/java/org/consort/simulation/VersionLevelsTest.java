@@ -275,7 +275,7 @@ class VersionLevelsTest {
         Scenario add(String node, int minor) {
             return then(() -> {
                 builds.put(node, minor);
-                var unused = ConsortNode.moduleAdded(group(node), models(node).get(0));
+                ConsortNode.moduleAdded(group(node), models(node).get(0));
             });
         }
 
@@ -334,7 +334,7 @@ class VersionLevelsTest {
         private void write(Process process, int count) {
             VersionedModel model = models.get(process.name());
             if (model.hasStarted()) {
-                var unused = model.submit(count % 3);
+                model.submit(count % 3);
                 model.submitUnchecked(count % 4 == 0 ? new byte[0] : new byte[] {(byte) (count % 4)});
             }
             if (!steps.isEmpty()) {

@@ -51,7 +51,7 @@ final class VersionedModel implements ModelFactory, Model {
     /** Gets any bytes into the log, as a faulty member might. */
     void submitUnchecked(byte... payload) {
         lies = true;
-        var unused = context.submit(ByteBuffer.wrap(payload), Delivery.ATOMIC);
+        context.submit(ByteBuffer.wrap(payload), Delivery.ATOMIC);
         lies = false;
     }
 

@@ -142,7 +142,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         if (JoinReminder.isNeeded()) {
             new JoinReminder(this, groupContext.environment(), System.err).begin();
         }
-        var unused = status.joined().thenRun(() -> JvmWarmup.startAll(groupContext.modules(), groupContext.environment()));
+        status.joined().thenRun(() -> JvmWarmup.startAll(groupContext.modules(), groupContext.environment()));
         openMember(List.of());
     }
 
@@ -274,7 +274,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         retained.discard();
         groupContext.memory().close();
         whenLeft.accept(this);
-        var unused = saved.thenRun(() -> closeFiles(why));
+        saved.thenRun(() -> closeFiles(why));
     }
 
     private void closeFiles(String why) {
@@ -291,10 +291,10 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
                                     Outcome.Reason.NOT_A_MEMBER, "group " + name() + ": " + why));
                     left.complete(null);
                     if (request() != Request.NONE) {
-                        var unused = rescue.written().thenRun(rescue::giveUp);
+                        rescue.written().thenRun(rescue::giveUp);
                     }
                     // A node that has failed keeps trying to write its rescue file.
-                    var unused = rescue.settled().thenRun(groupContext.executors()::close);
+                    rescue.settled().thenRun(groupContext.executors()::close);
                 }));
     }
 
@@ -577,7 +577,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     @Override
     public CompletableFuture<Void> leave() {
-        var unused = grace.begin().thenCompose(over -> stop(Request.LEAVE, LocalMember::leave));
+        grace.begin().thenCompose(over -> stop(Request.LEAVE, LocalMember::leave));
         return left.copy();
     }
 
@@ -585,11 +585,11 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     CompletableFuture<Void> suspend() {
         if (status.state() == State.LEFT && !rescue.settled().isDone()) {
             // Once the file is written, the executors are closed, and this task may never run.
-            var unused = retained.suspend(rescue::takePending).thenRun(rescue::giveUp);
+            retained.suspend(rescue::takePending).thenRun(rescue::giveUp);
             return CompletableFuture.allOf(left, rescue.settled());
         }
-        var unused = grace.begin().thenRun(() -> {
-            var unusedLeft = stop(Request.SUSPEND, LocalMember::leave);
+        grace.begin().thenRun(() -> {
+            stop(Request.SUSPEND, LocalMember::leave);
             updates.endIfUnableToLeave();
         });
         return left.copy();
@@ -597,7 +597,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     /** Leaves, but does not wait for callbacks: one of them may be the caller of {@link System#exit}. */
     CompletableFuture<Void> leaveAtExit() {
-        var unused = leave();
+        leave();
         return filesClosed;
     }
 

@@ -85,7 +85,7 @@ final class StackRequests {
         }
         Consumer<String> giveUp = because -> outcome.complete(new Outcome.Unknown<>(outside(because)));
         open.add(giveUp);
-        var unused = outcome.whenComplete((done, failure) -> open.remove(giveUp));
+        outcome.whenComplete((done, failure) -> open.remove(giveUp));
         of.context().execute(() -> request.accept(of, outcome));
         if (now.local() != of) {
             // The member is ending or has ended. Its open requests may have been answered before this one was among

@@ -45,7 +45,7 @@ class DirectMessagesTest {
     }
 
     private void receiveAt(String name, Consumer<DirectMessage> receiver) {
-        var unused = cluster.group(name).registerReceiver(receiver);
+        cluster.group(name).registerReceiver(receiver);
     }
 
     private <T> Outcome<T> await(CompletableFuture<T> call) {
@@ -115,10 +115,10 @@ class DirectMessagesTest {
         Registration first = other.registerReceiver(receiver);
         assertThrows(IllegalStateException.class, () -> other.registerReceiver(receiver));
         first.close();
-        var unused = other.registerReceiver(receiver);
+        other.registerReceiver(receiver);
         first.close();
         receiveAt("b", message -> seen.add("default"));
-        var unusedToo = cluster.group("a")
+        cluster.group("a")
                 .subject("other")
                 .to(cluster.group("b").self())
                 .send(bytes(""));

@@ -339,7 +339,7 @@ class FailureTest {
         TestCluster cluster = new TestCluster("a", "b");
         cluster.startAll("a", "b");
         cluster.network.hold("b/consort-orders-callbacks");
-        var unused = cluster.group("b").submit(ByteBuffer.allocate(1));
+        cluster.group("b").submit(ByteBuffer.allocate(1));
         cluster.network.run(1000);
         assertEquals(List.of(), kinds(cluster.group("b")));
         cluster.network.run(2000);

@@ -137,8 +137,7 @@ class GroupIdentityTest {
         }
         cluster.network.run(downMillis);
 
-        var unused =
-                cluster.start("a").joined().thenRun(() -> cluster.history("a").add("after"));
+        cluster.start("a").joined().thenRun(() -> cluster.history("a").add("after"));
 
         cluster.awaitTogether("a", "b", "c");
         cluster.network.await("both entries", () -> cluster.history("b").entries.equals(List.of("before", "after")));

@@ -120,7 +120,7 @@ class JoinTest {
         Group b = cluster.start("b");
 
         for (int i = 0; i < 400; i++) {
-            var unused = cluster.history("a").add("entry " + i);
+            cluster.history("a").add("entry " + i);
             cluster.network.run(50);
         }
 

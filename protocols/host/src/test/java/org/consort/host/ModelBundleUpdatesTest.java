@@ -200,9 +200,7 @@ class ModelBundleUpdatesTest {
         cluster.startAll("a", "b", "c");
         cluster.submit("a", "kept");
         isolateAll();
-        cluster.groups.keySet().forEach(name -> {
-            var unused = cluster.history(name).add("pending");
-        });
+        cluster.groups.keySet().forEach(name -> cluster.history(name).add("pending"));
         cluster.groups.keySet().forEach(name -> assertTrue(take(name), "a container would discard the state"));
 
         assertStateReturns();
@@ -217,7 +215,7 @@ class ModelBundleUpdatesTest {
         cluster.groups.forEach((name, group) -> {
             assertTrue(take(name));
             cluster.modules.get(name).models.add(faulty);
-            var unused = ConsortNode.moduleAdded(group, faulty);
+            ConsortNode.moduleAdded(group, faulty);
         });
         cluster.network.run(20_000);
         cluster.groups.keySet().forEach(name -> assertTrue(take(name)));

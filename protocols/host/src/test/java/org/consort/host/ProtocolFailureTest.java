@@ -75,7 +75,7 @@ class ProtocolFailureTest {
         cluster.submit("a", "before");
         fails = (node, method) -> method.matches(methods);
 
-        var unused = cluster.group("a").changeStack(FAULTY);
+        cluster.group("a").changeStack(FAULTY);
 
         awaitFailure("a");
         assertContinuesWith("sequencer", "before");
@@ -93,7 +93,7 @@ class ProtocolFailureTest {
         fails = (node, method) -> calls[0]-- <= 0;
         for (int i = 0; calls[0] >= 0; i++) {
             String text = at + "/" + i;
-            var unused = cluster.history("abc".substring(i % 3, i % 3 + 1))
+            cluster.history("abc".substring(i % 3, i % 3 + 1))
                     .add(text)
                     .thenAccept(outcome -> {
                         if (outcome instanceof Outcome.Done) {
@@ -116,7 +116,7 @@ class ProtocolFailureTest {
         cluster.startAll("a");
         cluster.submit("a", "before");
         fails = (node, method) -> method.equals("checkpoint");
-        var unused = cluster.group("a").changeStack(FAULTY);
+        cluster.group("a").changeStack(FAULTY);
         awaitFailure("a");
         cluster.start("b");
         cluster.start("c");
@@ -135,7 +135,7 @@ class ProtocolFailureTest {
         // The sponsor records the joiner at its first request, and would admit it at the next.
         cluster.network.run(41);
 
-        var unused = cluster.group("a").changeStack(FAULTY);
+        cluster.group("a").changeStack(FAULTY);
         cluster.network.run(3_000);
 
         assertTrue(joiner.stateDetail().contains("needs a data directory"), joiner.stateDetail());
@@ -179,7 +179,7 @@ class ProtocolFailureTest {
         cluster.network.await("the raise", a.raiseVersionLevels()::isDone);
         cluster.network.await("the warning", () -> a.stateDetail().contains("'late' has not started"));
         fails = (node, method) -> method.equals("start");
-        var unused = a.changeStack(FAULTY);
+        a.changeStack(FAULTY);
         cluster.network.await("advice", () -> a.stateDetail().contains("PROTOCOL --force"));
         assertTrue(force(SOUND).toString().contains("'late'"));
 

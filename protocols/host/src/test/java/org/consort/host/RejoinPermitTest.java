@@ -19,12 +19,12 @@ class RejoinPermitTest {
         assertFalse(request("a"));
         assertFalse(request("c"));
 
-        var unused = cluster.group("b").leave();
+        cluster.group("b").leave();
         cluster.awaitTogether("a", "c");
         assertTrue(request("a"));
         assertFalse(request("c"));
 
-        unused = cluster.group("a").leave();
+        cluster.group("a").leave();
         cluster.awaitTogether("c");
         assertFalse(request("c"));
     }
@@ -44,7 +44,7 @@ class RejoinPermitTest {
     void at_most_one_other_member_may_leave_at_any_moment_while_the_oldest_one_does(RepetitionInfo moment) {
         cluster.startAll("a", "b", "c");
         assertTrue(request("a"));
-        var unused = cluster.group("a").leave();
+        cluster.group("a").leave();
         AtomicInteger steps = new AtomicInteger(moment.getCurrentRepetition());
         cluster.network.await("the moment", () -> steps.decrementAndGet() <= 0);
 

@@ -117,7 +117,7 @@ class RetainedStateTest {
         TestCluster cluster = withStateRetainedAtC();
         Group c = cluster.group("c");
         cluster.network.await("c looks for others", () -> c.stateDetail().contains("--force"));
-        var unused = c.changeStack(c.stack(), Force.IF_BLOCKED);
+        c.changeStack(c.stack(), Force.IF_BLOCKED);
         cluster.network.await("c restores", () -> c.stateDetail().contains("restoring"));
 
         cluster.history("c").misreadsIn = "viewChanged";

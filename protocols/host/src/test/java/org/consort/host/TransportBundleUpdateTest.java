@@ -77,7 +77,7 @@ class TransportBundleUpdateTest {
         cluster.startAll("a", "b", "c");
         assertTrue(take("a"));
 
-        var unused = cluster.history("b").add("waits");
+        cluster.history("b").add("waits");
         cluster.network.run(6_000);
 
         String detail = cluster.group("b").stateDetail();

@@ -197,7 +197,7 @@ final class RatisServer {
                     .setType(RaftClientRequest.writeRequestType())
                     .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(command)))
                     .build();
-            var unused = running.submitClientRequestAsync(request).whenComplete((reply, e) -> {
+            running.submitClientRequestAsync(request).whenComplete((reply, e) -> {
                 if (e != null || !reply.isSuccess()) {
                     onRejection.run();
                 }
@@ -228,9 +228,7 @@ final class RatisServer {
             isReconfiguring = false;
             context.wakeUp();
         };
-        execute(0, done, running -> {
-            var unused = request.apply(running).whenComplete((reply, e) -> done.run());
-        });
+        execute(0, done, running -> request.apply(running).whenComplete((reply, e) -> done.run()));
     }
 
     private void execute(int bytes, Runnable onRefusal, Task task) {

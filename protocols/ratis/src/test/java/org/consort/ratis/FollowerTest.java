@@ -100,7 +100,7 @@ class FollowerTest {
         append(1, voters(1, 0, LEADER, SELF)).get(20, TimeUnit.SECONDS);
         FileTrees.delete(directory);
 
-        var unused = append(1, command(1, 1), command(1, 2));
+        append(1, command(1, 1), command(1, 2));
 
         Await.until("the failure", this::hasFailed);
     }

@@ -107,7 +107,7 @@ class RatisGroupTest {
                 .toList();
         sums.forEach(sum -> assertEquals(6, sum.join()[0]));
 
-        var unused = a.get(Services.class)
+        a.get(Services.class)
                 .replicate(Greeter.class, "greeter", new Greetings())
                 .hotStandby();
         a.get(Services.class).ready("greeter").join();

@@ -48,7 +48,7 @@ class RatisVolumeTest {
     void memory_and_disk_stay_bounded_over_5_gb_and_a_member_joins_afterwards() throws Exception {
         AtomicLong largest = new AtomicLong();
         ScheduledExecutorService sampler = Executors.newSingleThreadScheduledExecutor();
-        var unused = sampler.scheduleWithFixedDelay(
+        sampler.scheduleWithFixedDelay(
                 () -> Stream.of("a", "b", "c")
                         .forEach(name -> largest.accumulateAndGet(
                                 size(folder.resolve(name).toFile()), Math::max)),

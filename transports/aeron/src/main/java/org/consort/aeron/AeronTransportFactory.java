@@ -18,7 +18,7 @@ public final class AeronTransportFactory implements TransportFactory {
 
     @Override
     public void validate(Settings settings) {
-        var unused = AeronSettings.read(settings);
+        AeronSettings.read(settings);
     }
 
     @Override

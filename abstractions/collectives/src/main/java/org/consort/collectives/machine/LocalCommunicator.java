@@ -197,7 +197,7 @@ final class LocalCommunicator implements Communicator {
                 decoder);
         outstanding.incrementAndGet();
         node.execute(() -> participant.call(this, call));
-        var unused = call.future.whenComplete((result, thrown) -> {
+        call.future.whenComplete((result, thrown) -> {
             if (!call.isAnswered) {
                 call.giveUp();
             }

@@ -79,7 +79,7 @@ final class Participant {
 
     private void awaitStart(CompletableFuture<Outcome<Communicator>> caller) {
         starting = caller;
-        var unused = caller.whenComplete((result, failure) -> node.execute(this::closeIfCancelled));
+        caller.whenComplete((result, failure) -> node.execute(this::closeIfCancelled));
     }
 
     /** Closes the communicator if the caller of {@code join} or {@code recover} has given up. */
@@ -258,7 +258,7 @@ final class Participant {
                     Names.write(new ByteWriter(), name).putLong(on.id()).putLong(on.completedOperations());
             chunk.accept(out);
             Recipient member = node.messenger().to(requireNonNull(on.members().get(rank)));
-            var unused = Outcome.of(member.send(out.buffer())).thenAccept(outcome -> {
+            Outcome.of(member.send(out.buffer())).thenAccept(outcome -> {
                 Runnable next = () -> revokeIfFails(() -> then.accept(outcome));
                 boolean isBusy =
                         outcome instanceof Outcome.NotExecuted<?> refusal && refusal.reason() == Outcome.Reason.BUSY;

@@ -129,7 +129,7 @@ final class Participants implements CommunicatorState.Events {
     /** Fails a future whose task for the group's thread may be dropped. */
     void failWhenStopped(CompletableFuture<?> future) {
         others.add(future);
-        var unused = future.handle((result, failure) -> others.remove(future));
+        future.handle((result, failure) -> others.remove(future));
         if (isStopped) {
             future.completeExceptionally(notAMember());
         }
@@ -212,7 +212,7 @@ final class Participants implements CommunicatorState.Events {
         if (isStopped) {
             return;
         }
-        var unused = context.submit(entry.duplicate(), Delivery.ATOMIC)
+        context.submit(entry.duplicate(), Delivery.ATOMIC)
                 .thenAccept(outcome -> execute(() -> {
                     if (outcome instanceof Outcome.NotExecuted<?> refusal
                             && refusal.reason().isRetryable()) {

@@ -217,12 +217,12 @@ class CommunicatorTest {
     @Test
     void chunks_wait_while_the_application_fills_the_same_link() {
         List<Communicator> members = start(2, FailureMode.ABORT);
-        var unused = consort.group("b").registerReceiver(message -> {});
+        consort.group("b").registerReceiver(message -> {});
         CompletableFuture<byte[]> received = members.get(1).broadcast(new byte[0], 0);
         CompletableFuture<byte[]> sent = members.get(0).broadcast(new byte[8 << 20], 0);
         Recipient b = consort.group("a").to(consort.group("b").self());
         for (int i = 0; i < 5; i++) {
-            var unusedOutcome = Outcome.of(b.send(ByteBuffer.allocate(9 << 20))).join();
+            Outcome.of(b.send(ByteBuffer.allocate(9 << 20))).join();
         }
         assertArrayEquals(sent.join(), received.join());
     }

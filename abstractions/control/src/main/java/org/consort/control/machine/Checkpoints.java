@@ -187,7 +187,7 @@ final class Checkpoints {
             uploads.put(type, this);
             setAlarm();
             // If an earlier step of the handler has failed, its ejection comes first. The host then refuses the chunks.
-            var unused = handlers.capture(type)
+            handlers.capture(type)
                     .whenComplete((bytes, failure) -> unlessEnded(() -> {
                         if (failure != null) {
                             giveUp("the handler can't return its state: " + failure);
@@ -210,7 +210,7 @@ final class Checkpoints {
             int length = Math.min(chunkBytes, bytes.length - offset);
             ByteWriter out = entry(true).putInt(offset).putInt(bytes.length);
             out.putRaw(ByteBuffer.wrap(bytes, offset, length));
-            var unused = context.submit(out.buffer(), Delivery.ATOMIC).thenAccept(outcome -> {
+            context.submit(out.buffer(), Delivery.ATOMIC).thenAccept(outcome -> {
                 if (outcome instanceof Outcome.NotExecuted<?> refusal) {
                     unlessEnded(() -> refused(refusal.reason(), length));
                 }

@@ -152,7 +152,7 @@ final class ControlApi implements Control {
         ByteWriter out = new ByteWriter(change.argument().remaining() + 256).putByte(ControlStateMachine.CHANGE);
         proposal.write(out);
 
-        var unused = at.context().submit(out.buffer(), Delivery.ATOMIC).thenAccept(outcome -> {
+        at.context().submit(out.buffer(), Delivery.ATOMIC).thenAccept(outcome -> {
             // If the change is open, the state machine has taken over the caller.
             if (Responses.outcome(outcome) instanceof Outcome.Failure<?> failure) {
                 registry.callers().take(token).ifPresent(caller -> caller.complete(failure.asFailure()));

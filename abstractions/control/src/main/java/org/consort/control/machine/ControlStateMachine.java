@@ -409,6 +409,6 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
 
     private void submit(ByteWriter entry) {
         // The outcome doesn't matter: the timer submits again until the change is decided.
-        var unused = context().submit(entry.buffer(), Delivery.ATOMIC);
+        context().submit(entry.buffer(), Delivery.ATOMIC);
     }
 }

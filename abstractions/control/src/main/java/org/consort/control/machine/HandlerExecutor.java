@@ -91,7 +91,7 @@ final class HandlerExecutor {
 
     private void launch(Step step) {
         if (!step.after.isDone()) {
-            var unused = step.after.thenRun(() -> launch(step));
+            step.after.thenRun(() -> launch(step));
             return;
         }
         ready.add(step);

@@ -86,7 +86,7 @@ final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCoun
     private void close(RegisteredHandler registered) {
         String type = registered.type();
         if (handlers.remove(type, registered)) {
-            var unused = serving()
+            serving()
                     .<CompletableFuture<?>>map(machine -> machine.handlers().closed(type))
                     .orElse(HandlerExecutor.NOW)
                     .thenRun(() -> registered.released().complete(true));

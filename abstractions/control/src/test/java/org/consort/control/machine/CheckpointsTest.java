@@ -70,7 +70,7 @@ class CheckpointsTest {
     @ValueSource(strings = {"dies", "is updated", "hangs"})
     void another_member_takes_over_from_a_writer_that(String fault) {
         commit(a, Recorder.LOOSE, 2);
-        var unused = a.control().submit(Change.of(Recorder.LOOSE, "fail@b").at(Target.members("b")));
+        a.control().submit(Change.of(Recorder.LOOSE, "fail@b").at(Target.members("b")));
         log.orderAll();
         a.step();
         switch (fault) {
@@ -109,7 +109,7 @@ class CheckpointsTest {
         large.unchecked = true;
         TestMember late = large.join("b", large.get("a"));
         for (int i = 0; i < 3 * Limits.STEPS; i++) {
-            var unused = large.get("a").control().submit(Change.of(Recorder.LINES, "x"));
+            large.get("a").control().submit(Change.of(Recorder.LINES, "x"));
             large.settle();
         }
 

@@ -52,7 +52,7 @@ class ClosedHandlersTest {
     @Tag("full")
     void after_the_wait_neither_a_snapshot_nor_a_vote_counts() {
         Runnable deactivate = commitOneChange(Recorder.LOOSE);
-        var unused = a.control().submit(Change.of(Recorder.LOOSE, "two"));
+        a.control().submit(Change.of(Recorder.LOOSE, "two"));
         log.orderAll();
         a.step();
 
@@ -94,7 +94,7 @@ class ClosedHandlersTest {
             }
         });
         log.settle();
-        var unused = a.control().submit(Change.of("cleared", "x"));
+        a.control().submit(Change.of("cleared", "x"));
         log.orderAll();
         a.step();
         a.settle();
@@ -115,7 +115,7 @@ class ClosedHandlersTest {
         });
         log.settle();
 
-        var unused = a.control().submit(Change.of("once", "x"));
+        a.control().submit(Change.of("once", "x"));
 
         assertTimeout(Duration.ofSeconds(4), log::settle);
     }
@@ -137,7 +137,7 @@ class ClosedHandlersTest {
         first = new Recorder(type, "a");
         first.registration = a.control().register(type, first.handler());
         log.settle();
-        var unused = a.control().submit(Change.of(type, "one"));
+        a.control().submit(Change.of(type, "one"));
         log.settle();
         return () -> {
             first.registration.close();

@@ -86,7 +86,7 @@ class PreparedChangesTest {
     }
 
     private void prepare(String argument) {
-        var unused = log.get("a").control().submit(Change.of(Recorder.LEDGER, argument));
+        log.get("a").control().submit(Change.of(Recorder.LEDGER, argument));
         log.orderAll();
         b.step();
         b.settle();

@@ -80,7 +80,7 @@ class RejoinTest {
     void what_a_handler_had_waiting_from_a_former_incarnation_never_comes() {
         TestMember c = log.get("c");
         Recorder handler = c.handler(Recorder.LEDGER);
-        var unused = c.control().submit(Change.of(Recorder.LEDGER, "fail@c"));
+        c.control().submit(Change.of(Recorder.LEDGER, "fail@c"));
         log.orderAll();
         c.step();
         assertEquals(1, c.work().size(), "prepare waits for a worker");
@@ -98,7 +98,7 @@ class RejoinTest {
     void the_next_incarnation_waits_for_a_call_that_still_runs() {
         TestMember c = log.get("c");
         Recorder handler = c.handler(Recorder.LEDGER);
-        var unused = c.control().submit(Change.of(Recorder.LEDGER, "slow"));
+        c.control().submit(Change.of(Recorder.LEDGER, "slow"));
         log.orderAll();
         c.step();
         // The worker has taken the step, and does not finish it before the next incarnation begins.
@@ -131,7 +131,7 @@ class RejoinTest {
             decideAt(c, Change.of("inline", "x".repeat(1_000_000)));
         }
         decide(Change.of(Recorder.LEDGER, "one"));
-        var unused = log.get("a")
+        log.get("a")
                 .control()
                 .submit(Change.of(Recorder.LEDGER, "queued").decidedBy(CommitRule.any()));
         log.members.remove("c");
@@ -164,7 +164,7 @@ class RejoinTest {
         byte[] snapshot = c.save();
         int position = c.position;
         decide(Change.of(Recorder.LINES, "kept"));
-        var unused = c.control().submit(Change.of(Recorder.LINES, "lost"));
+        c.control().submit(Change.of(Recorder.LINES, "lost"));
         log.orderAll();
         c.step();
         log.events.remove(log.events.size() - 1);

@@ -200,7 +200,7 @@ final class DatabaseApi implements Database {
         }
         CompletableFuture<Outcome<LockHandle>> granted = at.get().context().future();
         long token = registry.callers().add(granted);
-        var unused = at.get()
+        at.get()
                 .context()
                 .submit(RequestCodec.lock(token, request, purpose, permits), Delivery.ATOMIC)
                 .thenAccept(outcome -> {

@@ -494,7 +494,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             context().callAfter(TICK_NANOS, number);
         }
         // The outcome doesn't matter: the timer submits the tick again until it is in the log.
-        var unused = context().submit(RequestCodec.tick(number, context().wallClockMillis()), Delivery.ATOMIC);
+        context().submit(RequestCodec.tick(number, context().wallClockMillis()), Delivery.ATOMIC);
     }
 
     @Override

@@ -55,7 +55,7 @@ final class InteractiveTransactions {
         work.accept(end);
         CompletableFuture<Outcome<T>> result =
                 end.whenCompleteAsync((reply, never) -> {}, at.get().context()::complete);
-        var unused = result.whenComplete((reply, gaveUp) -> {
+        result.whenComplete((reply, gaveUp) -> {
             if (end.complete(cancelled()) && reply instanceof Outcome.Unknown) {
                 onAbandoned.run();
             }
@@ -71,7 +71,7 @@ final class InteractiveTransactions {
     private CompletableFuture<Outcome<LockHandle>> request(
             LockRequest locks, LockHold.Purpose purpose, CompletableFuture<?> end) {
         CompletableFuture<Outcome<LockHandle>> granted = api.lock(locks, purpose);
-        var unused = end.thenRun(() -> granted.cancel(false));
+        end.thenRun(() -> granted.cancel(false));
         return granted;
     }
 
@@ -89,7 +89,7 @@ final class InteractiveTransactions {
     private <T> void attempt(Optional<Turn> turn, int left, Attempt<T> of) {
         Transaction.Builder commit = Transaction.builder();
         turn.ifPresent(own -> commit.withLockThenUnlock(own.grant()));
-        var unused = begin().thenAccept(begun -> {
+        begin().thenAccept(begun -> {
             if (!(begun instanceof Outcome.Done<Begun> done)) {
                 of.end().complete(begun.asFailure());
                 return;
@@ -148,12 +148,12 @@ final class InteractiveTransactions {
 
     private <T> void awaitTurn(List<LockRequest.Scope> scopes, Duration lease, int left, Attempt<T> of) {
         LockRequest request = new LockRequest(scopes, Optional.of(lease), Optional.of(MAX_TURN), Optional.empty());
-        var unused = request(request, LockHold.Purpose.TURN, of.end()).thenAccept(locked -> {
+        request(request, LockHold.Purpose.TURN, of.end()).thenAccept(locked -> {
             Optional<Turn> turn = Optional.empty();
             if (locked instanceof Outcome.Done<LockHandle> done) {
                 Turn own = new Turn(done.value(), lease, new AtomicBoolean());
                 turn = Optional.of(own);
-                var unusedToo = of.end().thenAccept(reply -> {
+                of.end().thenAccept(reply -> {
                     if (!own.isOver().get()) {
                         unlock(own.grant());
                     }
@@ -174,15 +174,15 @@ final class InteractiveTransactions {
             TransactionContext.Body<T> body,
             CompletableFuture<Outcome<T>> end,
             CompletableFuture<Void> abandoned) {
-        var unused = request(locks, LockHold.Purpose.BODY, end).thenAccept(locked -> {
+        request(locks, LockHold.Purpose.BODY, end).thenAccept(locked -> {
             if (!(locked instanceof Outcome.Done<LockHandle> done)) {
                 end.complete(locked.asFailure());
                 return;
             }
             LockHandle grant = done.value();
             // The body may never return. If it does, it can't commit without the lock.
-            var unusedRelease = abandoned.thenRun(() -> unlock(grant));
-            var unusedToo = begin().thenAccept(begun -> {
+            abandoned.thenRun(() -> unlock(grant));
+            begin().thenAccept(begun -> {
                 if (begun instanceof Outcome.Done<Begun> at) {
                     under(grant, locks, at.value(), new Attempt<>(body, end, end));
                 } else {
@@ -215,7 +215,7 @@ final class InteractiveTransactions {
         Transaction.Builder commit = Transaction.builder().withLockThenUnlock(grant);
         TransactionRecorder recorder = new TransactionRecorder(begun.reading(), commit, Optional.of(locks.scopes()));
         CompletableFuture<Outcome<T>> end = new CompletableFuture<>();
-        var unused = end.thenAccept(reply -> {
+        end.thenAccept(reply -> {
             if (!reply.isDone()) {
                 unlock(grant);
             }
@@ -223,8 +223,7 @@ final class InteractiveTransactions {
         });
         run(begun, recorder, new Attempt<>(of.body(), end, of.caller()), result -> {
             if (commit.isEmpty()) {
-                var unusedToo =
-                        Outcome.of(api.unlock(grant)).thenAccept(reply -> end.complete(reply.map(unlocked -> result)));
+                Outcome.of(api.unlock(grant)).thenAccept(reply -> end.complete(reply.map(unlocked -> result)));
             } else {
                 submit(RequestCodec.TRANSACTION, commit, reply -> end.complete(reply.map(committed -> result)));
             }
@@ -283,6 +282,6 @@ final class InteractiveTransactions {
             then.accept(new Outcome.Rejected<>(DatabaseError.LIMIT, String.valueOf(e.getMessage()), Optional.of(e)));
             return;
         }
-        var unused = api.submit(kind, transaction).thenAccept(then);
+        api.submit(kind, transaction).thenAccept(then);
     }
 }

@@ -31,7 +31,7 @@ final class OrphanedLocks {
     /** Withdraws a request as soon as its caller cancels the future, or no longer waits for another reason. */
     void releaseIfGivenUp(long lock, CompletableFuture<Outcome<LockHandle>> caller) {
         unanswered.add(caller);
-        var unused = caller.whenComplete((reply, failure) -> {
+        caller.whenComplete((reply, failure) -> {
             if (unanswered.remove(caller)) {
                 release(RequestCodec.abandon(lock));
             }

@@ -192,7 +192,7 @@ class LockTableTest {
 
         // As completeOnTimeout does.
         timedOut.complete(null);
-        var unused = supplied.completeAsync(() -> null, Runnable::run);
+        supplied.completeAsync(() -> null, Runnable::run);
         cluster.settle();
 
         assertEquals(1, cluster.settled(c.locks()).size(), "nobody waits");

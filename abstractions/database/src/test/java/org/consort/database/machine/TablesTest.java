@@ -211,7 +211,7 @@ class TablesTest {
             Row first = session.scan("t", KeyRange.all(), 1).get(0);
             session.delete("t", first.key());
             // Another member appends a row before this is committed.
-            var unused = b.put("t", Key.of("job3"), bytes("x"));
+            b.put("t", Key.of("job3"), bytes("x"));
             return first.key();
         }));
 

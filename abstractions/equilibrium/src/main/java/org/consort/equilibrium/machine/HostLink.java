@@ -63,7 +63,7 @@ final class HostLink implements GossipContext {
     }
 
     private void submit(ByteBuffer payload, Delivery level, Consumer<Outcome<ByteBuffer>> then) {
-        var unused = context.submit(payload, level).thenAccept(outcome -> context.execute(() -> then.accept(outcome)));
+        context.submit(payload, level).thenAccept(outcome -> context.execute(() -> then.accept(outcome)));
     }
 
     @Override

@@ -87,7 +87,7 @@ final class FeatureRecovery {
 
     private <T> void await(CompletableFuture<T> step, Consumer<T> then) {
         isBusy = true;
-        var unused = step.whenComplete((result, failure) -> context.execute(() -> {
+        step.whenComplete((result, failure) -> context.execute(() -> {
             isBusy = false;
             if (failure == null) {
                 then.accept(result);

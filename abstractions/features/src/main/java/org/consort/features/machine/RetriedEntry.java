@@ -23,7 +23,7 @@ final class RetriedEntry {
     void submit(ByteBuffer entry) {
         long number = ++submitted;
         failed = Optional.empty();
-        var unused = context.submit(entry.duplicate(), Delivery.ATOMIC)
+        context.submit(entry.duplicate(), Delivery.ATOMIC)
                 .thenAccept(outcome -> context.execute(() -> {
                     answered = Math.max(answered, number);
                     if (number == submitted && !outcome.isDone()) {

@@ -105,7 +105,7 @@ final class RuntimeDriver {
         task = Optional.of(next);
         CompletableFuture<?> begun = call(next, state);
         call = begun;
-        var unused = begun.whenComplete((result, failure) -> context.execute(() -> {
+        begun.whenComplete((result, failure) -> context.execute(() -> {
             if (task.equals(Optional.of(next)) && call.equals(begun)) {
                 int primaries = result instanceof Integer count ? count : 0;
                 finish(new Report(next, primaries, failure == null ? "" : RuntimeCalls.message(failure)));

@@ -52,7 +52,7 @@ final class Submitter {
             Proposal proposal, Function<String, Optional<ByteBuffer>> jars, Consumer<Deployment> progress) {
         CompletableFuture<Outcome<Deployment>> result = context.future();
         long token = callers.add(new Caller(jars, progress, result));
-        var unused = context.submit(Entries.propose(token, proposal), Delivery.ATOMIC)
+        context.submit(Entries.propose(token, proposal), Delivery.ATOMIC)
                 .thenAccept(outcome -> callers.take(token)
                         .ifPresent(refused ->
                                 result.complete(Responses.outcome(outcome, FeatureError.values(), (at, in) -> at)
@@ -85,7 +85,7 @@ final class Submitter {
 
     private void send(ByteBuffer chunk) {
         chunksInFlight++;
-        var unused = context.submit(chunk, Delivery.ATOMIC)
+        context.submit(chunk, Delivery.ATOMIC)
                 .thenAccept(outcome -> context.execute(() -> {
                     chunksInFlight--;
                     waitsForTick |= !outcome.isDone();
@@ -101,7 +101,7 @@ final class Submitter {
         if (caller.isPresent() && !reported.equals(Optional.of(deployment))) {
             reported = Optional.of(deployment);
             Consumer<Deployment> progress = caller.get().progress();
-            var unused = context.callback(() -> progress.accept(deployment));
+            context.callback(() -> progress.accept(deployment));
         }
     }
 

@@ -208,7 +208,7 @@ class DeploymentTest {
     @Test
     void after_the_transfer_the_deployment_does_not_need_its_submitter() {
         cluster.node(0).hangs = call -> call.startsWith("prepare");
-        var unused = cluster.submit(install(ONE));
+        cluster.submit(install(ONE));
         cluster.crash(0);
         cluster.settle();
 
@@ -414,7 +414,7 @@ class DeploymentTest {
         assertRejected(FeatureError.LIMIT, cluster.submit(update(TWO)));
 
         cluster.node(1).hangs = call -> true;
-        var unused = cluster.submit(remove("shop"));
+        cluster.submit(remove("shop"));
         assertRejected(FeatureError.IN_PROGRESS, cluster.submit(remove("shop")));
     }
 

@@ -102,7 +102,7 @@ final class MemoryApi implements Memory, MemoryBackend {
         BarrierCallers callers = registry.barrierCallers();
         BarrierCallers.Caller caller = callers.add(name, party, passed);
         // A party that gives up and arrives again must not count twice. Its withdrawal may come later than this entry.
-        var unused = at.get()
+        at.get()
                 .context()
                 .submit(RequestCodec.arrive(caller.token(), name, parties, callers.givenUp(name)), Delivery.ATOMIC)
                 .thenAccept(outcome -> {

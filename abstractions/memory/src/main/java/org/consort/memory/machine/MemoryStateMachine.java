@@ -177,7 +177,7 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
 
     private void attach(BarrierCallers.Caller caller, BarrierArrival arrival) {
         arrival.caller(Optional.of(caller));
-        var unused = caller.future()
+        caller.future()
                 .whenComplete((reply, failure) -> context().execute(() -> {
                     if (arrival.isGivenUp()) {
                         abandon(caller.barrier(), arrival);

@@ -106,7 +106,7 @@ class BarriersTest {
         cluster.settle();
         var onItsWay = new CompletableFuture<CompletableFuture<Outcome<BarrierResult>>>();
         // This stage runs before those that the state machine has added.
-        var unused = applied.whenComplete(
+        applied.whenComplete(
                 (reply, gaveUp) -> onItsWay.complete(Outcome.of(cluster.at(0).awaitBarrier("b", 2))));
         applied.cancel(false);
         onItsWay.join().cancel(false);
@@ -152,7 +152,7 @@ class BarriersTest {
         var direct = cluster.at(0).awaitBarrier("b", 3);
         var ofSession = Session.on(cluster.at(0)).awaitBarrier("b", 3);
         cluster.settle();
-        var unused = direct.completeAsync(() -> null, Runnable::run);
+        direct.completeAsync(() -> null, Runnable::run);
         ofSession.complete(null);
         cluster.settle();
 
@@ -205,13 +205,13 @@ class BarriersTest {
     @Test
     void as_many_as_are_bearable_wait() {
         for (int i = 0; i < Limits.ARRIVALS; i++) {
-            var unused = cluster.at(0).awaitBarrier("b" + i / 4000, 4001);
+            cluster.at(0).awaitBarrier("b" + i / 4000, 4001);
         }
         assertEquals(
                 Optional.of(MemoryError.LIMIT),
                 cluster.settled(Outcome.of(cluster.at(1).awaitBarrier("c", 2))).rejection());
         cluster.crash(0);
-        var unused = cluster.at(0).awaitBarrier("c", 2);
+        cluster.at(0).awaitBarrier("c", 2);
         assertTrue(
                 cluster.settled(Outcome.of(cluster.at(1).awaitBarrier("c", 2))).isDone());
     }

@@ -145,7 +145,7 @@ class LostPartiesTest {
     void a_forgotten_barrier_is_treated_like_a_new_one() {
         assertPassed(arrive(0, 1, 2));
         for (int i = 0; i < KnownParties.MAX_BARRIERS; i++) {
-            var unused = cluster.at(0).awaitBarrier("other" + i, 1);
+            cluster.at(0).awaitBarrier("other" + i, 1);
         }
         var waiting = arrive(0);
         cluster.crash(2);
@@ -226,7 +226,7 @@ class LostPartiesTest {
         assertPassed(arrive(0, 1, 2));
         var first = Outcome.of(cluster.at(0).awaitBarrier("b", 3));
         var second = arrive(0).get(0);
-        var unused = first.thenRun(() -> second.cancel(false));
+        first.thenRun(() -> second.cancel(false));
 
         cluster.crash(2);
         cluster.settle();

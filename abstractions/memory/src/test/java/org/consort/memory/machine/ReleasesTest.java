@@ -127,7 +127,7 @@ class ReleasesTest {
     void a_release_of_nothing_and_a_barrier_fail_with_the_pending_release() {
         cluster.settled(cluster.at(0).create("s", 8));
         session.region("s").setLong(0, 1);
-        var unused = cluster.at(0).drop("s");
+        cluster.at(0).drop("s");
         var first = Outcome.of(session.release());
         var second = Outcome.of(session.release());
         var barrier = Outcome.of(session.awaitBarrier("b", 1));
@@ -142,7 +142,7 @@ class ReleasesTest {
 
     @Test
     void a_release_does_not_fail_with_an_atomic_operation_that_had_no_writes() {
-        var unused = cluster.at(0).drop("r");
+        cluster.at(0).drop("r");
         var added = Outcome.of(here.getAndAdd(NumberType.LONG, 0, 1L));
 
         assertTrue(cluster.settled(Outcome.of(session.release())).isDone());

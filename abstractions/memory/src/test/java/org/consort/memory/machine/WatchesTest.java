@@ -230,7 +230,7 @@ class WatchesTest {
             public void compacted(long after, long to) {}
         });
         for (int i = 0; i < 2; i++) {
-            var unused = region.setRelease(0, new byte[] {1});
+            region.setRelease(0, new byte[] {1});
         }
         for (int tries = 0; tries < 3; tries++) {
             try {

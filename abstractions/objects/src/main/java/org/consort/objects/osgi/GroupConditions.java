@@ -145,7 +145,7 @@ final class GroupConditions implements GroupListener, ComponentStatus {
                 },
                 task -> Daemons.start(task, "consort-leader-condition-" + election));
         CountDownLatch failed = new CountDownLatch(1);
-        var unused = unregistered.whenComplete((done, error) -> failed.countDown());
+        unregistered.whenComplete((done, error) -> failed.countDown());
         try {
             failed.await();
         } finally {

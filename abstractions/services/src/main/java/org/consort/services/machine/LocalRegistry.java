@@ -158,7 +158,7 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
     private CompletableFuture<ServiceInfo> callerFuture(CompletableFuture<ServiceInfo> live, Group group) {
         // The group's futures throw if a callback waits for them. There may be no context yet to create one.
         CompletableFuture<ServiceInfo> result = group.joined().newIncompleteFuture();
-        var unused = live.whenCompleteAsync(
+        live.whenCompleteAsync(
                 (info, failure) -> {
                     if (failure == null) {
                         result.complete(info);

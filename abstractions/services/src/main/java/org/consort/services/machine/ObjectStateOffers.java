@@ -53,7 +53,7 @@ final class ObjectStateOffers {
     }
 
     private void send(ObjectStateOffer offer, ObjectStateChunk chunk) {
-        var unused = context.submit(EntryCodec.state(chunk), Delivery.ATOMIC)
+        context.submit(EntryCodec.state(chunk), Delivery.ATOMIC)
                 .thenAccept(outcome -> context.execute(() -> sent(offer, chunk, outcome)));
     }
 

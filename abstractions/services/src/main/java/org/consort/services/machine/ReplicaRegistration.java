@@ -251,7 +251,7 @@ final class ReplicaRegistration {
             return;
         }
         isSubmitting = true;
-        var unused = machine.context()
+        machine.context()
                 .submit(entry, Delivery.ATOMIC)
                 .thenAccept(outcome -> machine.context().execute(() -> onSubmitted(outcome)));
     }

@@ -206,7 +206,7 @@ final class ReplicatedService implements ReplicationContext {
     /** If the group is busy, the caller times out and may ask again. */
     private void publish(long index, byte[] result) {
         if (machine.isMember()) {
-            var unused = machine.context().submit(EntryCodec.result(descriptor.name(), index, result), Delivery.ATOMIC);
+            machine.context().submit(EntryCodec.result(descriptor.name(), index, result), Delivery.ATOMIC);
         }
     }
 

@@ -82,7 +82,7 @@ final class ServicesApi implements Services, ServiceInvoker {
                     failIfLeft(live);
                 }
             });
-            var unused = live.whenComplete((info, failure) -> listening.close());
+            live.whenComplete((info, failure) -> listening.close());
             failIfLeft(live);
         }
         return live;
@@ -105,7 +105,7 @@ final class ServicesApi implements Services, ServiceInvoker {
             return CallbackFuture.failed(notYet());
         }
         CompletableFuture<Void> removed = at.get().context().future();
-        var unused = at.get()
+        at.get()
                 .context()
                 .submit(EntryCodec.remove(checkName(name)), Delivery.ATOMIC)
                 .thenAccept(outcome -> EntryCodec.failure(outcome)
@@ -145,7 +145,7 @@ final class ServicesApi implements Services, ServiceInvoker {
         CompletableFuture<ByteBuffer> response = call(invocation, encoding, false);
         CompletableFuture<@Nullable Object> result = response.newIncompleteFuture();
         // Unlike thenApply, this does not wrap a failure in a new exception with a stack trace.
-        var unused = response.handle((bytes, failure) -> {
+        response.handle((bytes, failure) -> {
             try {
                 return failure != null
                         ? result.completeExceptionally(failure)

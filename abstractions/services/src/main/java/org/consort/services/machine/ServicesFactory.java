@@ -58,7 +58,7 @@ public final class ServicesFactory implements ModelFactory {
 
     @Override
     public Model create(Settings settings, Group group) {
-        var unused = settings.allow(List.of());
+        settings.allow(List.of());
         return new ServicesModel(group, algorithms, active);
     }
 }

@@ -282,7 +282,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
 
     private void order(PendingCall caller, String encoding, byte[] request) {
         long token = registry.callers().add(caller);
-        var unused = context()
+        context()
                 .submit(EntryCodec.call(token, caller, encoding, request), Delivery.ATOMIC)
                 // If the call is in the log, the state machine has taken over the pending call.
                 .thenAccept(outcome -> registry.callers()
@@ -445,7 +445,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         if (!live || service.generation() != generation) {
             return;
         }
-        var unused = context()
+        context()
                 .submit(EntryCodec.replicaMessage(service.descriptor().name(), generation, message), Delivery.ATOMIC)
                 .thenAccept(outcome -> {
                     if (outcome instanceof Outcome.NotExecuted<?> no) {

@@ -113,7 +113,7 @@ record ExportedService(
     }
 
     private static void checkIntents(Object object, Function<String, @Nullable Object> properties) {
-        var unused = Intents.timeout(properties);
+        Intents.timeout(properties);
         List<String> missing = Intents.missing(properties);
         if (!missing.isEmpty()) {
             throw notExported(

@@ -60,9 +60,7 @@ final class RemoteProxy implements InvocationHandler {
         if (called != null && called.isAsynchronous()) {
             CompletableFuture<?> future =
                     invoker.invoke(new Invocation(name, called, arguments == null ? new Object[0] : arguments));
-            timeout.ifPresent(limit -> {
-                var unused = future.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
-            });
+            timeout.ifPresent(limit -> future.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS));
             return Futures.as(
                     future.exceptionallyCompose(failure -> CompletableFuture.failedFuture(reported(failure))), called);
         }

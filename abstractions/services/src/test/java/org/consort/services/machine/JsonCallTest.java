@@ -218,7 +218,7 @@ class JsonCallTest {
     @ValueSource(strings = {"active", "hot-standby"})
     void a_call_can_be_repeated_if_its_member_crashes_before_the_result(String algorithm) {
         replicateNotes(algorithm);
-        var unused = start(0, "only", "add", "x");
+        start(0, "only", "add", "x");
         cluster.orderNext();
         cluster.crash(0);
         assertEquals(number("1"), cluster.settled(start(1, "only", "add", "x")));

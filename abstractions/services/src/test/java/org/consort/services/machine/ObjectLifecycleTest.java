@@ -382,7 +382,7 @@ class ObjectLifecycleTest {
         replicate(cluster, 0, first, algorithm);
         add(cluster, 0, 20);
         for (int i = 0; i < 10; i++) {
-            var unused = cluster.at(1).proxy(NotesService.class, "ledger").addLater("queued" + i);
+            cluster.at(1).proxy(NotesService.class, "ledger").addLater("queued" + i);
         }
         while (cluster.orderNext()) {
             assertEquals(20, first.texts.size());
@@ -427,7 +427,7 @@ class ObjectLifecycleTest {
         replicate(cluster, 0, fast, "active");
         replicate(cluster, 1, slow, "active");
         for (int i = 0; i < 9_000; i++) {
-            var unused = cluster.at(0).proxy(NotesService.class, "ledger").addLater("t" + i);
+            cluster.at(0).proxy(NotesService.class, "ledger").addLater("t" + i);
             cluster.nodes.get(0).settle();
             // The other member's worker threads do not run.
             while (cluster.orderNext()) {

@@ -110,7 +110,7 @@ class ReplicationTest {
         List<Registration> registrations = registerAtAll(cluster, "active");
         CompletableFuture<Integer> oldest = add(cluster, 0, "oldest");
         for (int i = 0; i < 256; i++) {
-            var unused = add(cluster, 0, "later");
+            add(cluster, 0, "later");
         }
 
         registrations.get(0).close();

@@ -48,7 +48,7 @@ class StateContinuityTest {
         replicate(0, NotesService.class, notes);
         JsonCall first = new JsonCall("s", "add", List.of("a"), "id");
         Object result = cluster.settled(((ServiceInvoker) cluster.at(0)).invoke(first));
-        var unused = proxy().addLater("only ordered");
+        proxy().addLater("only ordered");
         cluster.orderNext();
         Cluster.Node old = cluster.nodes.get(0);
 
@@ -127,7 +127,11 @@ class StateContinuityTest {
         first.close();
         notes.texts.clear();
 
-        var unused = isExported ? export(8) : replicate(0, NotesService.class, notes);
+        if (isExported) {
+            export(8);
+        } else {
+            replicate(0, NotesService.class, notes);
+        }
 
         assertEquals(2, add("next"));
     }

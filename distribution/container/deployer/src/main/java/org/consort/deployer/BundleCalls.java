@@ -84,7 +84,7 @@ final class BundleCalls {
                     name(bundle),
                     failure);
             quarantined.add(bundle);
-            var unused = result.whenComplete((returned, thrown) -> release(bundle));
+            result.whenComplete((returned, thrown) -> release(bundle));
         }
         throw failure;
     }

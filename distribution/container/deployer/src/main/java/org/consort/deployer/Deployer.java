@@ -76,7 +76,7 @@ public final class Deployer {
         FrameworkRuntime runtime = runtimes.get(group.name());
         if (registration != null && runtime != null) {
             registration.close();
-            var unused = runtime.stop();
+            runtime.stop();
         }
     }
 

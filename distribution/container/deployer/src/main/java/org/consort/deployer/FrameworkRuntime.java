@@ -149,7 +149,7 @@ final class FrameworkRuntime implements FeatureRuntime {
     }
 
     private void cleanUp() {
-        var unused = execute(CLEANUP_TIMEOUT, deadline -> {
+        execute(CLEANUP_TIMEOUT, deadline -> {
             bundles.uninstallUnusable(deadline);
         });
     }

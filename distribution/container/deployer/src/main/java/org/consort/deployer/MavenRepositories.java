@@ -120,7 +120,7 @@ final class MavenRepositories {
                                                 new IOException("it has more than " + limitBytes + " bytes"));
                                     }
                                 }));
-        var unused = exchange.thenAccept(response -> status.complete(response.statusCode()))
+        exchange.thenAccept(response -> status.complete(response.statusCode()))
                 .exceptionally(failure -> {
                     status.completeExceptionally(failure);
                     return null;

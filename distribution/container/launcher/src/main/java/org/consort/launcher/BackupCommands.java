@@ -65,7 +65,7 @@ public final class BackupCommands {
     /** Runs a command, reports its progress, and returns the exit code. */
     public static int run(String verb, CommandLine line, Path home) {
         BackupCommands commands = new BackupCommands(home, System.out, System.err);
-        var unused = Executors.newSingleThreadScheduledExecutor(task -> {
+        Executors.newSingleThreadScheduledExecutor(task -> {
                     Thread thread = new Thread(task, "consort-progress");
                     thread.setDaemon(true);
                     return thread;

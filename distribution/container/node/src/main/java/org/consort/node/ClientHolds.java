@@ -106,7 +106,7 @@ final class ClientHolds {
         Registration held = sendAtEnd(node -> database.unlock(lock));
         CompletableFuture<Void> released = new CompletableFuture<>();
         Registration watch = database.onRelease(lock, () -> released.complete(null));
-        var unused = released.thenRun(held::close).thenRun(watch::close);
+        released.thenRun(held::close).thenRun(watch::close);
     }
 
     /** Whether a call with these arguments may claim an item of a queue. */
@@ -180,7 +180,7 @@ final class ClientHolds {
         if (group.state() == Group.State.LEFT || !group.self().equals(holder)) {
             return;
         }
-        var unused = Outcome.of(request.get()).thenAccept(outcome -> {
+        Outcome.of(request.get()).thenAccept(outcome -> {
             if (outcome instanceof Outcome.Unknown
                     || outcome instanceof Outcome.NotExecuted<?> failure
                             && failure.reason().isRetryable()) {

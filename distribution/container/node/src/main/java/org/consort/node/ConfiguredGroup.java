@@ -325,7 +325,7 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
                     model.name());
             return;
         }
-        var unused = ConsortNode.moduleAdded(group, module).thenAccept(inPlace -> {
+        ConsortNode.moduleAdded(group, module).thenAccept(inPlace -> {
             if (!inPlace) {
                 outdated.add(group);
             }

@@ -194,7 +194,7 @@ public final class GroupClient {
             if (!(result instanceof CompletableFuture<?> future)) {
                 holds.received(target, arguments, result);
             } else if (!(target instanceof Messenger)) {
-                var unused = future.thenAccept(value -> holds.received(target, arguments, value));
+                future.thenAccept(value -> holds.received(target, arguments, value));
                 if (WAITING.contains(method.getName())) {
                     withdrawAtEnd(future);
                 } else if (ClientHolds.mayClaim(arguments)) {
@@ -212,7 +212,7 @@ public final class GroupClient {
                 // Not every future is a view of its outcome.
                 future.completeExceptionally(unknown.exception());
             });
-            var unused = future.whenComplete((value, failure) -> pending.close());
+            future.whenComplete((value, failure) -> pending.close());
         }
 
         /** Default methods run on the facade, so that the builders and proxies that they return use it too. */

@@ -118,7 +118,7 @@ final class StackEdits {
         }
         LOG.info("group={} configured=\"{}\" is proposed to replace \"{}\"", group.name(), proposed(), group.stack());
         vote = Optional.of(Outcome.of(group.changeStack(proposed())));
-        var unused = vote.orElseThrow().thenRun(whenDecided);
+        vote.orElseThrow().thenRun(whenDecided);
         throw undecided();
     }
 

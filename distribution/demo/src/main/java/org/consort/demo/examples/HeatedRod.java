@@ -39,7 +39,7 @@ public final class HeatedRod {
         }
         double middle = rod.getDouble(offset(STEPS, CELLS / 2));
         // After a failure, the others may need one more barrier. Arrive for them, but don't wait.
-        var unused = session.awaitBarrier("step", PARTS).exceptionallyCompose(e -> session.awaitBarrier("step", PARTS));
+        session.awaitBarrier("step", PARTS).exceptionallyCompose(e -> session.awaitBarrier("step", PARTS));
         return "the middle has " + middle + " degrees";
     }
 

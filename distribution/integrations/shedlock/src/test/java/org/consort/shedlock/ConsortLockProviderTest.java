@@ -75,7 +75,7 @@ class ConsortLockProviderTest {
     @Test
     void after_a_lost_answer_only_the_caller_that_was_granted_the_lock_gets_it() {
         Group deaf = faulty(steps -> {
-            var unused = Outcome.of(database.submit(steps)).join();
+            Outcome.of(database.submit(steps)).join();
             return CompletableFuture.failedFuture(new OutcomeUnknownException("lost"));
         });
 

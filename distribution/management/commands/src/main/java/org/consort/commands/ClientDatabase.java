@@ -116,11 +116,11 @@ final class ClientDatabase {
             checkLock(locks.heldLock().get());
         }
         CompletableFuture<Outcome<LockHandle>> locked = Outcome.of(request.call(() -> database.lock(locks)));
-        var unused = unwanted.thenRun(() -> {
+        unwanted.thenRun(() -> {
             if (!locked.cancel(false)
                     && !locked.isCompletedExceptionally()
                     && locked.join() instanceof Outcome.Done<LockHandle> granted) {
-                var unusedToo = database.unlock(granted.value());
+                database.unlock(granted.value());
             }
         });
         return locked;

@@ -168,7 +168,7 @@ final class JobHandlers {
     /** The body is a line with the job in JSON, and then a tar archive. */
     private static ApiResponse submitWithInput(ApiRequest request) throws InterruptedException {
         Scheduler scheduler = new ClientScheduler(request);
-        var unused = scheduler.inputLimitBytes();
+        scheduler.inputLimitBytes();
         return ProgressResponse.of(request, progress -> {
             try {
                 InputStream body = request.caller().input();

@@ -88,7 +88,7 @@ public record LocalEndpoint(NodeServices node, BooleanSupplier isDisconnected) i
     /** A user who has gone must not get a lock. */
     private ApiResponse await(PendingBody pending) throws InterruptedException {
         CountDownLatch known = new CountDownLatch(1);
-        var unused = pending.response().whenComplete((response, failure) -> known.countDown());
+        pending.response().whenComplete((response, failure) -> known.countDown());
         try {
             for (boolean isKnown = false; !isKnown; ) {
                 isKnown = known.await(1, TimeUnit.SECONDS);

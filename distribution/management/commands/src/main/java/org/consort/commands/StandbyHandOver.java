@@ -55,7 +55,7 @@ public final class StandbyHandOver implements Function<Duration, Optional<String
         Drain drain = new Drain(group, database);
         drains.put(group, drain);
         // If this fails, the row expires.
-        var unused = group.joined().thenRun(drain::undo);
+        group.joined().thenRun(drain::undo);
     }
 
     /** Removes a group. */
@@ -91,7 +91,7 @@ public final class StandbyHandOver implements Function<Duration, Optional<String
 
         void undo() {
             if (database.get(TABLE, key).isPresent()) {
-                var unused = database.delete(TABLE, key);
+                database.delete(TABLE, key);
             }
         }
 

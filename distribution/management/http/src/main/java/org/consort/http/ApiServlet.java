@@ -67,7 +67,7 @@ final class ApiServlet extends HttpServlet {
                 streams.serve(asked, request, response);
             } else if (needsBody(found.route()) && BodyReader.hasBody(request)) {
                 Exchange exchange = exchanges.begin(request, response);
-                var unused = BodyReader.read(exchange, request, bounds)
+                BodyReader.read(exchange, request, bounds)
                         .thenApply(body -> answer(request, found, body))
                         .exceptionally(failure -> Problem.of(failure).response())
                         .thenAccept(exchange::send);

@@ -95,7 +95,7 @@ final class EventStreams {
         }
         if (!seen.equals(events.id(at)) && isBeyond(at, events.last())) {
             // This node may only lag behind the one that the client comes from.
-            var unused = request.await(Outcome.of(request.group().readPoint()));
+            request.await(Outcome.of(request.group().readPoint()));
         }
         return seen.equals(events.id(at));
     }

@@ -70,7 +70,7 @@ final class Exchange {
     /** Sends a response, at once or when it becomes known. */
     void send(ApiResponse answer) {
         if (answer.content() instanceof PendingBody pending) {
-            var unused = pending.response()
+            pending.response()
                     .whenComplete((known, failure) -> async.start(() -> sendKnown(pending, known, failure)));
             giveUpIfClosed(pending);
             return;

@@ -59,7 +59,7 @@ final class Exchanges {
     <T> CompletableFuture<T> within(CompletableFuture<T> future, Duration time) {
         CompletableFuture<T> wait = future.copy().orTimeout(time.toNanos(), TimeUnit.NANOSECONDS);
         waits.add(wait);
-        var unused = wait.whenComplete((result, failure) -> waits.remove(wait));
+        wait.whenComplete((result, failure) -> waits.remove(wait));
         if (isOverdue) {
             wait.completeExceptionally(new TimeoutException());
         }

@@ -58,7 +58,7 @@ class InventoryTest {
 
         DistributedReadWriteLock.of(consort.group("b"), "invoice").readLock().lock();
         DistributedReadWriteLock.of(consort.group("a"), "invoice").readLock().lock();
-        var unused = CompletableFuture.runAsync(DistributedLock.of(consort.group("c"), "invoice")::lock);
+        CompletableFuture.runAsync(DistributedLock.of(consort.group("c"), "invoice")::lock);
         await("locks", "[{name=invoice, holders=[b, a], table=objects.locks, waiters=[c]}]");
 
         consort.kill("b");

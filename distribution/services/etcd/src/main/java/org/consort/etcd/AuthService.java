@@ -66,7 +66,7 @@ record AuthService(Store store, ThreadPoolExecutor hasher) {
     /** A token of Consort's token file is a password for any name, and stands for itself. */
     CompletableFuture<AuthenticateResponse> authenticate(PasswordRequest request) {
         CompletableFuture<AuthenticateResponse> response = new CompletableFuture<>();
-        var unused = store.currentUsers()
+        store.currentUsers()
                 .thenAccept(users -> authenticate(users, request, response))
                 .exceptionally(failure -> {
                     response.completeExceptionally(failure);
@@ -81,11 +81,9 @@ record AuthService(Store store, ThreadPoolExecutor hasher) {
         if (users.clientOf(request.getPassword()).isPresent()) {
             response.complete(responseWith(request.getPassword()));
         } else {
-            Runnable task = () -> {
-                var unused = response.completeAsync(() -> responseWith(logIn(users, request)), Runnable::run);
-            };
+            Runnable task = () -> response.completeAsync(() -> responseWith(logIn(users, request)), Runnable::run);
             hasher.execute(task);
-            var unused = response.whenComplete((done, failure) -> hasher.remove(task));
+            response.whenComplete((done, failure) -> hasher.remove(task));
         }
     }
 

@@ -45,7 +45,7 @@ final class BufferLimit {
         Allocator allocator = new Allocator(channel);
         connections.add(allocator);
         channel.config().setAllocator(allocator);
-        var unused = channel.closeFuture().addListener(closed -> remove(allocator));
+        channel.closeFuture().addListener(closed -> remove(allocator));
     }
 
     /** Counts other memory of a connection, or releases it if the number is negative. Does nothing before {@link #add}. */
@@ -59,7 +59,7 @@ final class BufferLimit {
     static void countUntil(ChannelFuture write, int bytes) {
         if (write.channel().alloc() instanceof Allocator connection) {
             connection.count(bytes);
-            var unused = write.addListener(ended -> connection.count(-bytes));
+            write.addListener(ended -> connection.count(-bytes));
         }
     }
 

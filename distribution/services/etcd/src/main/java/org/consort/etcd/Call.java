@@ -180,12 +180,12 @@ abstract class Call {
             cursor.advance(encoder);
         }
         int bytes = chunk.readableBytes();
-        var unused = writeChunk(chunk).addListener(written -> {
+        writeChunk(chunk).addListener(written -> {
             // A write fails only if the client is gone, which ends the call.
             if (written.isSuccess()) {
                 sentBytes += bytes;
                 // Unlike execute, this lets the loop serve other connections first.
-                var unusedToo = loop.schedule(() -> run(this::sendChunk), 0, TimeUnit.NANOSECONDS);
+                loop.schedule(() -> run(this::sendChunk), 0, TimeUnit.NANOSECONDS);
             }
         });
     }
@@ -218,7 +218,7 @@ abstract class Call {
 
     /** Continues on the event loop with the result of a request. A failure ends the call. Any thread. */
     final <T> void await(CompletableFuture<T> request, Consumer<T> then) {
-        var unused = request.whenCompleteAsync(
+        request.whenCompleteAsync(
                 (result, failure) -> {
                     if (failure == null) {
                         run(() -> then.accept(result));

@@ -137,10 +137,10 @@ record ElectionService(Store store, LeaseService leases, Executor readers) {
         AtomicBoolean hasWon = new AtomicBoolean();
         call.whenEnded(() -> {
             // If this fails too, the key ends with its lease, as in etcd.
-            var unused = enqueued.thenAccept(key -> {
+            enqueued.thenAccept(key -> {
                 // A key that existed before may be that of a call that holds the lock.
                 if (!hasWon.get() && (key.getVersion() == 1 || waiter.hasWaited())) {
-                    var unusedToo = deleteIfUnchanged(client, key);
+                    deleteIfUnchanged(client, key);
                 }
             });
         });

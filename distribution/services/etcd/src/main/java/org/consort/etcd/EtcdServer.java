@@ -65,10 +65,8 @@ public final class EtcdServer implements AutoCloseable {
     private EtcdServer(Store store, EtcdSettings settings, Threads threads) throws IOException {
         this.group = store.group();
         this.threads = threads;
-        settings.tls().ifPresent(files -> {
-            var unused = threads.loop()
-                    .scheduleWithFixedDelay(() -> files.reload(threads.readers()), 1, 1, TimeUnit.SECONDS);
-        });
+        settings.tls().ifPresent(files -> threads.loop()
+                    .scheduleWithFixedDelay(() -> files.reload(threads.readers()), 1, 1, TimeUnit.SECONDS));
         ClusterService cluster = new ClusterService(store, settings.isRestricted(), threads.readers());
         this.routes = new Routes(store, settings, cluster, threads);
         this.port = new PortSharing(
@@ -100,7 +98,7 @@ public final class EtcdServer implements AutoCloseable {
                 .start();
         this.portNumber = server.getPort();
         this.url = settings.url(portNumber);
-        var unused = threads.loop().scheduleWithFixedDelay(() -> tryCheck(store, cluster), 0, 1, TimeUnit.SECONDS);
+        threads.loop().scheduleWithFixedDelay(() -> tryCheck(store, cluster), 0, 1, TimeUnit.SECONDS);
         LOG.info("group={} serves table '{}' to etcd clients at {}", group.name(), settings.table(), url);
         closeBeforeLeaving();
     }
@@ -162,7 +160,7 @@ public final class EtcdServer implements AutoCloseable {
     private void closeBeforeLeaving() {
         try {
             Registration delay = group.delayLeave(limit -> beginClosing());
-            var unused = closed.thenRun(delay::close);
+            closed.thenRun(delay::close);
         } catch (NotExecutedException isLeaving) {
             beginClosing();
         }

@@ -169,7 +169,7 @@ final class JsonCall extends Call {
             if (streams && !status.isOk()) {
                 chunk("{\"error\":" + error(status) + "}\n");
             }
-            var unused = channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
+            channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
         }
     }
 
@@ -206,7 +206,7 @@ final class JsonCall extends Call {
     }
 
     private void chunk(String json) {
-        var unused = writeChunk(bytes(json));
+        writeChunk(bytes(json));
     }
 
     @Override
@@ -223,7 +223,7 @@ final class JsonCall extends Call {
     private void begin(HttpResponse response) {
         hasResponded = true;
         response.headers().set(HttpHeaderNames.CONTENT_TYPE, contentType);
-        var unused = channel.writeAndFlush(response);
+        channel.writeAndFlush(response);
     }
 
     private ByteBuf bytes(String json) {

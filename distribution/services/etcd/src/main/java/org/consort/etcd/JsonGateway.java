@@ -74,7 +74,7 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
                 || request.decoderResult().isFailure()) {
             // Pipelining is not supported: a watch never ends, and a client that does not read must not fill the
             // memory.
-            var unused = context.close();
+            context.close();
             return;
         }
         Credentials credentials =
@@ -180,14 +180,14 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof IdleStateEvent && !isBusy()) {
-            var unused = context.close();
+            context.close();
         }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         LOG.debug("closing the connection of {}", context.channel().remoteAddress(), cause);
-        var unused = context.close();
+        context.close();
     }
 
     /** Lets the current call respond before the server closes the connection. It is the last handler, so the others can still close at once. */
@@ -198,9 +198,7 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
         @Override
         public void close(ChannelHandlerContext context, ChannelPromise promise) {
             isClosing = true;
-            Runnable flushAndClose = () -> {
-                var unused = context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> context.close(promise));
-            };
+            Runnable flushAndClose = () -> context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> context.close(promise));
             if (current == null) {
                 flushAndClose.run();
             } else {
@@ -214,7 +212,7 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
             if (isClosing && message instanceof HttpResponse response) {
                 HttpUtil.setKeepAlive(response, false);
             }
-            var unused = context.write(message, promise);
+            context.write(message, promise);
         }
     }
 }

@@ -52,7 +52,7 @@ record KvService(Store store, int transactionLimit, Executor readers, ResponseBu
     /** Builds a small response, or measures a large one, so that the event loop need not. */
     private static Response<?> prepare(Response<?> response) {
         Response<?> built = response.builtUpTo(Call.CHUNK_BYTES);
-        var unused = built.size();
+        built.size();
         return built;
     }
 

@@ -89,7 +89,7 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
     ServerChannel newServerChannel() {
         NioServerSocketChannel server = new NioServerSocketChannel();
         server.pipeline().addLast(this);
-        var unused = server.closeFuture().addListener(done -> {
+        server.closeFuture().addListener(done -> {
             // The handlers of gRPC and of JSON both put this off until their calls have ended.
             List.copyOf(connections).forEach(Channel::close);
             checkClosed(server);
@@ -126,14 +126,14 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext server, Object accepted) {
         Channel channel = (Channel) accepted;
         channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
-        var unused = server.channel().eventLoop().register(channel);
+        server.channel().eventLoop().register(channel);
         if (connections.size() >= limit) {
             warn("refusing connections, because " + limit + " are open: close some, or raise 'connections.limit'");
-            var unusedToo = channel.close();
+            channel.close();
             return;
         }
         connections.add(channel);
-        var unusedListener = channel.closeFuture().addListener(done -> {
+        channel.closeFuture().addListener(done -> {
             connections.remove(channel);
             checkClosed(server.channel());
         });
@@ -157,7 +157,7 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
                 commonNames.put(ends, part.getValue().toString());
             }
         }
-        var unused = channel.closeFuture().addListener(closed -> commonNames.remove(ends));
+        channel.closeFuture().addListener(closed -> commonNames.remove(ends));
     }
 
     /** Keeps the bytes of a connection until it has the handlers for them. */
@@ -193,7 +193,7 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
                 boolean waits = received.getInt(0) == PREFACE && isJoining.getAsBoolean();
                 channel.config().setAutoRead(!waits);
                 if (waits) {
-                    var unused = channel.eventLoop()
+                    channel.eventLoop()
                             .schedule(() -> handOverWhenJoined(context), Store.JOIN_POLL_MILLIS, TimeUnit.MILLISECONDS);
                 } else {
                     handOver(context);
@@ -235,7 +235,7 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
                         + refused.getClass().getSimpleName()
                         + "): check that the client uses https, and has a certificate if 'tls.ca' is set");
             }
-            var unused = context.close();
+            context.close();
         }
     }
 }

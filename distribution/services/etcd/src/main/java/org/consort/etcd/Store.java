@@ -141,7 +141,7 @@ final class Store {
     /** Runs a task now, or when this node has joined, unless the call ends first. Event loop. */
     void whenJoined(Call call, Runnable task) {
         if (isJoining()) {
-            var unused = call.loop()
+            call.loop()
                     .schedule(() -> call.run(() -> whenJoined(call, task)), JOIN_POLL_MILLIS, TimeUnit.MILLISECONDS);
         } else {
             task.run();
@@ -291,7 +291,7 @@ final class Store {
         CompletableFuture<DatabaseSnapshot> opened =
                 read.isLinearizable() ? asMember(database::linearizableSnapshot) : completedFuture(database.snapshot());
         CompletableFuture<T> result = new CompletableFuture<>();
-        var unused = opened.thenAcceptAsync(
+        opened.thenAcceptAsync(
                         snapshot -> {
                             try (snapshot) {
                                 if (!result.isDone()) {

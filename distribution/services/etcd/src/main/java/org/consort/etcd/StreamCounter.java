@@ -39,7 +39,7 @@ final class StreamCounter {
         Http2ConnectionHandler grpc = channel.pipeline().get(Http2ConnectionHandler.class);
         if (grpc == null) {
             // The connection has been closed, or gRPC has refused it because the server is stopping.
-            var unused = channel.close();
+            channel.close();
             return;
         }
         Http2Connection.PropertyKey key = grpc.connection().newKey();

@@ -53,6 +53,6 @@ record Threads(EventLoopGroup loops, ExecutorService readers, ThreadPoolExecutor
     void stop() {
         readers.shutdown();
         hasher.shutdownNow();
-        var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
+        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
     }
 }

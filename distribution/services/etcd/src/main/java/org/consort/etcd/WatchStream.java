@@ -185,7 +185,7 @@ final class WatchStream implements Call.Handler<WatchRequest> {
                         .build());
                 call.whenReady(this::requestProgress);
             } else {
-                var unused = call.loop()
+                call.loop()
                         .schedule(() -> call.run(this::retryProgress), PROGRESS_RETRY_MILLIS, TimeUnit.MILLISECONDS);
             }
         });

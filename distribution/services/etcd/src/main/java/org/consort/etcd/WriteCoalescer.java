@@ -31,7 +31,7 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         if (!(message instanceof ByteBuf bytes) || bytes.readableBytes() > SMALL_BYTES || promise.isVoid()) {
             writePending(context);
-            var unused = context.write(message, promise);
+            context.write(message, promise);
             return;
         }
         if (pending == null) {
@@ -54,7 +54,7 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
     @Override
     public void close(ChannelHandlerContext context, ChannelPromise promise) {
         writePending(context);
-        var unused = context.close(promise);
+        context.close(promise);
     }
 
     /** The channel is closed, so it fails the promises and releases the buffer. */

@@ -53,7 +53,7 @@ class WriteCoalescerTest {
     @Test
     void small_writes_make_the_channel_unwritable_before_a_flush() {
         for (int i = 0; i < channel.config().getWriteBufferHighWaterMark() + WriteCoalescer.BUFFER_BYTES; i += 4) {
-            var unused = write("four");
+            write("four");
         }
 
         assertFalse(channel.isWritable());
@@ -73,13 +73,13 @@ class WriteCoalescerTest {
     void tiny_writes_count_towards_the_buffer_limit_until_they_are_sent() {
         new BufferLimit(4 << 20, peer -> true, warning -> {}).add(channel);
         for (int i = 0; i < 10_000; i++) {
-            var unused = write("four");
+            write("four");
             channel.flush();
         }
         assertTrue(channel.isOpen());
 
         for (int i = 0; i < 10_000; i++) {
-            var unused = write("four");
+            write("four");
         }
         channel.runPendingTasks();
 

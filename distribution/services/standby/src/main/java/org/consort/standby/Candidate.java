@@ -247,7 +247,7 @@ public final class Candidate {
         long killAtMillis = Uptime.millis() + settings.stopTimeoutMillis();
         while (renewAfter(HANDOVER_PERIOD_MILLIS)) {
             // Trouble with the address is no reason to kill the daemon.
-            var unused = guard.extend(lease.deadlineMillis());
+            guard.extend(lease.deadlineMillis());
             if (guard.hasStopped()) {
                 return;
             } else if (Uptime.millis() >= killAtMillis) {
@@ -279,7 +279,7 @@ public final class Candidate {
     }
 
     private void pause(long millis) throws InterruptedException {
-        var unused = wakeUp.tryAcquire(millis, TimeUnit.MILLISECONDS);
+        wakeUp.tryAcquire(millis, TimeUnit.MILLISECONDS);
     }
 
     private Map<String, String> environment() {

@@ -57,7 +57,7 @@ public final class DatabaseLoad extends Load {
 
     private void write(Database to, String row) {
         try {
-            var unused = Outcome.of(to.putIfRevision(TABLE, Key.of(row), 0, row.getBytes(StandardCharsets.UTF_8)))
+            Outcome.of(to.putIfRevision(TABLE, Key.of(row), 0, row.getBytes(StandardCharsets.UTF_8)))
                     .thenAccept(reply -> {
                         onReply(to, row, reply);
                         window.release();
@@ -72,7 +72,7 @@ public final class DatabaseLoad extends Load {
         if (reply instanceof Outcome.Done<Long> done) {
             acknowledged.put(row, done.value());
         } else if (reply.isRejected(DatabaseError.NO_SUCH_TABLE)) {
-            var unused = to.create(TABLE);
+            to.create(TABLE);
         } else if (reply instanceof Outcome.NotExecuted<Long> no) {
             count(no.reason().name());
             LockSupport.parkNanos(PAUSE_NANOS);

@@ -52,7 +52,7 @@ public final class EquilibriumLoad extends Load {
             } catch (ConsortException e) {
                 // It is not open yet, or the model is being updated.
                 waits.incrementAndGet();
-                var unused = levels.open();
+                levels.open();
                 LockSupport.parkNanos(10 * PAUSE_NANOS);
             }
         }

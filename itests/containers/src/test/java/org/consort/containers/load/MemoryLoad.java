@@ -93,7 +93,7 @@ public final class MemoryLoad extends Load {
 
     private void create() {
         if (memory.regions().isEmpty()) {
-            var unused = memory.create(REGION, SIZE);
+            memory.create(REGION, SIZE);
         }
     }
 

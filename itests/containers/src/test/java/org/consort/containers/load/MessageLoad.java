@@ -59,7 +59,7 @@ public final class MessageLoad extends Load {
     private void submit(GroupHandle handle, String line) {
         Change change = Change.of("lines", ByteBuffer.wrap(line.getBytes(StandardCharsets.UTF_8)));
         try {
-            var unused = Outcome.of(handle.control().submit(change)).whenComplete((conclusion, failure) -> {
+            Outcome.of(handle.control().submit(change)).whenComplete((conclusion, failure) -> {
                 settled(line, conclusion, failure);
                 window.release();
             });

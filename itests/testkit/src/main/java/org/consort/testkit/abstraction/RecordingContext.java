@@ -170,7 +170,7 @@ public class RecordingContext implements StateMachineContext {
         ByteBuffer copy = ByteBuffer.allocate(payload.remaining())
                 .put(payload.duplicate())
                 .flip();
-        var unused = submit(copy, Delivery.ATOMIC).thenAccept(outcome -> {
+        submit(copy, Delivery.ATOMIC).thenAccept(outcome -> {
             if (outcome instanceof Outcome.NotExecuted) {
                 refused.add(copy);
             }

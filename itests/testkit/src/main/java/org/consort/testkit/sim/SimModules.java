@@ -107,7 +107,7 @@ final class SimModules implements ModuleRegistry {
                 return;
             }
             remove.accept(module);
-            var unused = ConsortNode.moduleRemoving(group.orElseThrow(), module).thenAccept(may -> {
+            ConsortNode.moduleRemoving(group.orElseThrow(), module).thenAccept(may -> {
                 if (module instanceof SimTransport) {
                     process.listen(false);
                 }
@@ -134,7 +134,7 @@ final class SimModules implements ModuleRegistry {
             trace(" gets another version of ");
             add.accept(module);
             updating.remove(module);
-            var unused = ConsortNode.moduleAdded(group.orElseThrow(), module).thenAccept(inPlace -> {
+            ConsortNode.moduleAdded(group.orElseThrow(), module).thenAccept(inPlace -> {
                 if (!inPlace) {
                     sim.fail(process.name() + " can't update in place to another version of " + module);
                 }

@@ -110,7 +110,7 @@ public final class GroupMessenger implements Messenger {
         Map<MemberId, CompletableFuture<Outcome<ByteBuffer>>> calls = new LinkedHashMap<>();
         members.forEach(member -> calls.computeIfAbsent(member, to -> Outcome.of(ask.apply(to))));
         CompletableFuture<Map<MemberId, Outcome<ByteBuffer>>> result = owner.future();
-        var unused = CompletableFuture.allOf(calls.values().toArray(CompletableFuture<?>[]::new))
+        CompletableFuture.allOf(calls.values().toArray(CompletableFuture<?>[]::new))
                 .thenRun(() -> {
                     Map<MemberId, Outcome<ByteBuffer>> outcomes = new LinkedHashMap<>();
                     calls.forEach((member, call) -> outcomes.put(member, Blocking.join(call)));
@@ -147,7 +147,7 @@ public final class GroupMessenger implements Messenger {
             @Nullable NotExecutedException earlier) {
         CompletableFuture<ByteBuffer> call = ask.apply(members.get(0));
         cancelWith(result, call);
-        var unused = call.whenComplete((reply, failure) -> {
+        call.whenComplete((reply, failure) -> {
             if (failure == null) {
                 result.complete(reply);
             } else if (failure instanceof NotExecutedException no && !result.isDone()) {
@@ -164,7 +164,7 @@ public final class GroupMessenger implements Messenger {
     }
 
     private static void cancelWith(CompletableFuture<?> result, CompletableFuture<?> call) {
-        var unused = result.handle((value, failure) -> call.isDone() || call.cancel(false));
+        result.handle((value, failure) -> call.isDone() || call.cancel(false));
     }
 
     /** Sends one request to a member. */

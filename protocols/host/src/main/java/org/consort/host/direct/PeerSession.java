@@ -147,7 +147,7 @@ final class PeerSession implements ReceivedMessage.Answers {
             buffer.publish();
         }
         // A request that its caller has cancelled no longer counts.
-        var unused = call.future.handle((reply, failure) -> forget(call));
+        call.future.handle((reply, failure) -> forget(call));
         shared.wake().run();
         return call.future;
     }

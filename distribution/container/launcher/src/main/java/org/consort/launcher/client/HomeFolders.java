@@ -108,7 +108,7 @@ public final class HomeFolders {
         } finally {
             if (isNew) {
                 // This deletes only an empty folder. By way of links and '..', it may be another one than it seems.
-                var unused = home.toFile().delete();
+                home.toFile().delete();
             }
             done.release();
         }

@@ -165,7 +165,7 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
     /** Does not block, so that Spring's timeout applies to a method that does not end. */
     @Override
     public void stop(Runnable stopped) {
-        var unused = withdraw().thenRun(stopped);
+        withdraw().thenRun(stopped);
     }
 
     private CompletableFuture<Void> withdraw() {

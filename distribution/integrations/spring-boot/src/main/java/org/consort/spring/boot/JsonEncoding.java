@@ -64,7 +64,7 @@ final class JsonEncoding implements ValueEncoding {
     @Override
     public void check(Type type) {
         try {
-            var unused = mapper.get();
+            mapper.get();
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("type " + type.getTypeName() + " needs Jackson, but " + e.getMessage()
                     + ": add spring-boot-starter-json, use a record, or pass a Codec");

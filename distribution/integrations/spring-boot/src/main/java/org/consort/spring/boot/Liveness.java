@@ -78,7 +78,7 @@ final class Liveness implements AutoCloseable {
                 askedToLeave.add(group);
                 asked.complete(null);
             });
-            var unused = asked.thenRun(delay::close);
+            asked.thenRun(delay::close);
         } catch (NotExecutedException isLeaving) {
             askedToLeave.add(group);
         }

@@ -161,7 +161,7 @@ class ConsortAutoConfigurationTest {
         environment
                 .getPropertySources()
                 .addFirst(new SystemEnvironmentPropertySource("systemEnvironment", Map.of(name, "a:1")));
-        var unused = new ConsortProperties(environment);
+        new ConsortProperties(environment);
     }
 
     @ParameterizedTest

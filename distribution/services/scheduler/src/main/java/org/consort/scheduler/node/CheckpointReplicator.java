@@ -76,7 +76,7 @@ final class CheckpointReplicator implements AutoCloseable {
         check("all jobs", this::checkAll);
         long pauseMillis = PAUSE_FACTOR * TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos - copyingNanos);
         copyingNanos = 0;
-        var unused = thread.schedule(
+        thread.schedule(
                 this::round, Math.min(MAX_PERIOD_MILLIS, Math.max(PERIOD_MILLIS, pauseMillis)), TimeUnit.MILLISECONDS);
     }
 

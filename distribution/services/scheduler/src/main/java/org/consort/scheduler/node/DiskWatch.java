@@ -47,7 +47,7 @@ final class DiskWatch {
     /** Watches a command until it ends. */
     void add(CommandProcess command) {
         commands.add(command);
-        var unused = command.ended().thenRun(() -> commands.remove(command));
+        command.ended().thenRun(() -> commands.remove(command));
         added.complete(null);
     }
 

@@ -34,7 +34,7 @@ final class JobCompletion implements WatchListener {
 
     /** If the step fails, so does the future: nothing else may ever complete it. */
     void failWith(CompletableFuture<?> step) {
-        var unused = step.handle((value, error) -> error != null && end.completeExceptionally(error));
+        step.handle((value, error) -> error != null && end.completeExceptionally(error));
     }
 
     /** Checks the current state of the job. If it was forgotten, its result is no longer known. */

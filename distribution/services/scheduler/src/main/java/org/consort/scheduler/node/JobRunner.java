@@ -115,14 +115,14 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                 1,
                 task -> Daemons.create(task, "consort-" + group.name() + "-scheduler"),
                 new ThreadPoolExecutor.DiscardPolicy());
-        var unused = thread.scheduleWithFixedDelay(this::wake, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        thread.scheduleWithFixedDelay(this::wake, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
         stopBeforeLeaving();
     }
 
     /** Other members start this member's jobs again as soon as it has left. */
     private void stopBeforeLeaving() {
         try {
-            var unused = departure.done().thenRun(group.delayLeave(this::handOver)::close);
+            departure.done().thenRun(group.delayLeave(this::handOver)::close);
         } catch (NotExecutedException isLeaving) {
             handOver(Duration.ZERO);
         }
@@ -135,7 +135,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     Optional<String> handOver(Duration limit) {
         if (departure.begin(limit)) {
             wake();
-            var unused = thread.schedule(this::wake, Departure.TOGETHER_NANOS, TimeUnit.NANOSECONDS);
+            thread.schedule(this::wake, Departure.TOGETHER_NANOS, TimeUnit.NANOSECONDS);
         }
         return departure.progress();
     }
@@ -257,7 +257,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                 || nowNanos - inViewNanos > capacity.absence().toNanos()) {
             // The group continues without this member, and may run its jobs elsewhere.
             slots.values().forEach(slot -> slot.kill("member " + name + " left the group"));
-            var unused = shell.clear();
+            shell.clear();
         }
         if (departure.stopMillis() > 0) {
             slots.values().forEach(slot -> slot.handOver(name, Duration.ofMillis(departure.stopMillis())));
@@ -471,7 +471,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private void publish(Member self, Offer offer, Optional<Offer> replaced) {
         CompletableFuture<Outcome<CommitResult>> written = table.offers().publish(self, offer, replaced);
         offering = Optional.of(offer);
-        var unused = written.thenAcceptAsync(
+        written.thenAcceptAsync(
                 reply -> {
                     offering = Optional.empty();
                     if (isAnswered(reply)) {
@@ -550,7 +550,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         Job mine = JobLifecycle.begun(queued.job(), self, placement, JobTable.now());
         JobSlot slot = new JobSlot(mine, context);
         slots.put(queued.id(), slot);
-        var unused = change(queued, mine, Optional.empty(), conditions)
+        change(queued, mine, Optional.empty(), conditions)
                 .thenAcceptAsync(
                         reply -> {
                             if (!(reply instanceof Outcome.Done<CommitResult> done)) {
@@ -563,7 +563,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                                     asked.remove(queued.revision());
                                 }
                             } else if (slots.get(queued.id()) == slot) {
-                                var unusedToo = slot.begin(done.value().revision())
+                                slot.begin(done.value().revision())
                                         .thenAcceptAsync(result -> ended(mine, result), thread);
                             }
                             if (isAnswered(reply)) {
@@ -606,7 +606,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     private void record(VersionedJob running, Job end, AttemptResult result) {
-        var unused = change(running, end, finalOutput(end, result), keepFiles(end, result))
+        change(running, end, finalOutput(end, result), keepFiles(end, result))
                 .thenAcceptAsync(
                         reply -> {
                             if (reply.isRejected(DatabaseError.QUOTA)) {
@@ -626,7 +626,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         List<VersionedJob> old = board.excessHistory(capacity.history());
         List<Long> revisions = old.stream().map(VersionedJob::revision).toList();
         if (asked.addAll(revisions)) {
-            var unused = table.forget(old).thenRunAsync(() -> revisions.forEach(asked::remove), thread);
+            table.forget(old).thenRunAsync(() -> revisions.forEach(asked::remove), thread);
         }
     }
 
@@ -675,7 +675,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         slots.values().forEach(slot -> slot.handOver(name, Duration.ZERO));
         Blocking.awaitUninterruptibly(shell.clear(), TimeUnit.SECONDS.toNanos(CLOSE_SECONDS));
         // If this fails because the member has left, its offer no longer counts anyway.
-        var unused = table.offers().withdraw(group.self());
+        table.offers().withdraw(group.self());
         shutDown(context.workers());
         if (thread.isTerminated()) {
             reportStopped();
@@ -717,7 +717,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                 .orElse(AttemptResult.of(
                         slot.hasBegun() ? AttemptResult.Cause.HAND_OVER : AttemptResult.Cause.DECLINED, why));
         Job next = after(running, result);
-        var unused = table.replace(running, next, finalOutput(next, result), keepFiles(next, result))
+        table.replace(running, next, finalOutput(next, result), keepFiles(next, result))
                 .thenAccept(reply -> {
                     if (!isAnswered(reply)) {
                         LOG.warn(

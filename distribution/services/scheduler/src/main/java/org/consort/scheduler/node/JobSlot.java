@@ -134,7 +134,7 @@ final class JobSlot {
     private ExitStatus follow(AttemptFiles files, Optional<RemoteShellClient> ranks) throws InterruptedException {
         CommandProcess command = Blocking.join(process);
         context.disk().add(command);
-        var unused = stop.thenAccept(first -> command.end(first.why(), graceLeft()));
+        stop.thenAccept(first -> command.end(first.why(), graceLeft()));
         if (job.spec().checkpoint().isPresent()) {
             files.saveWhileRunning(command);
         }

@@ -198,7 +198,7 @@ final class JobTable {
     /** If this fails, the announcement expires. */
     void endUpload(String id, long token) {
         Key key = AttemptRows.upload(id);
-        var unused = database.submit(Transaction.builder()
+        database.submit(Transaction.builder()
                 .ifRevision(SUBMISSIONS, key, token)
                 .delete(SUBMISSIONS, key)
                 .build());
@@ -318,7 +318,7 @@ final class JobTable {
             if (!end.isDone()) {
                 Watch since = Watch.from(found.orElseThrow().index(), JOBS, KeyRange.only(Key.of(id)));
                 Registration watching = database.watch(since, completion);
-                var unused = end.whenComplete((job, failure) -> watching.close());
+                end.whenComplete((job, failure) -> watching.close());
             }
         }));
     }

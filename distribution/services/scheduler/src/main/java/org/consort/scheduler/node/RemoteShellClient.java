@@ -122,13 +122,13 @@ final class RemoteShellClient implements AutoCloseable {
         }
         Map<String, String> variables = writeFiles(visible);
         Mailbox mailbox = new Mailbox(folder.resolve("calls"));
-        var unused = closed.thenRun(Daemons.start(() -> forwardUntilClosed(mailbox), "consort-job-shell")::interrupt);
+        closed.thenRun(Daemons.start(() -> forwardUntilClosed(mailbox), "consort-job-shell")::interrupt);
         return variables;
     }
 
     /** The request is rejected as soon as the member no longer has the attempt. */
     private void watch(MemberId member) {
-        var unused = ask(
+        ask(
                         member,
                         RemoteShellServer.request(job, RemoteShellServer.Type.WATCH)
                                 .buffer())
@@ -261,7 +261,7 @@ final class RemoteShellClient implements AutoCloseable {
             return;
         }
         MemberId now = group.view().member(member.name()).map(Member::id).orElse(member);
-        var unused = Outcome.of(messenger.to(now).ask(request.duplicate(), ASK_TIMEOUT))
+        Outcome.of(messenger.to(now).ask(request.duplicate(), ASK_TIMEOUT))
                 .thenAccept(outcome -> {
                     if (outcome instanceof Outcome.Done<ByteBuffer> done) {
                         reply.complete(done.value());

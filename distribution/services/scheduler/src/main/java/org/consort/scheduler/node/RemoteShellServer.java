@@ -67,7 +67,7 @@ final class RemoteShellServer {
 
         Call(CompletableFuture<ByteBuffer> reply) {
             this.reply = reply;
-            var unused = reply.whenComplete((bytes, failure) -> answer());
+            reply.whenComplete((bytes, failure) -> answer());
         }
 
         void repeat(DirectMessage latest) {
@@ -168,7 +168,7 @@ final class RemoteShellServer {
                             job.revision() == each.queued.revision() || JobLifecycle.isRunning(job.job(), each.token))
                     .isEmpty();
             if (isOver) {
-                var unused = each.giveUp();
+                each.giveUp();
             }
             return isOver;
         });

@@ -142,7 +142,7 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
         CompletableFuture<Job> end = future();
         waiting.add(end);
         CompletableFuture<Job> described = end.thenApply(progress::describe);
-        var unused = described.whenComplete((job, error) -> {
+        described.whenComplete((job, error) -> {
             waiting.remove(end);
             // If the caller has given up, this closes the watch.
             end.cancel(false);

@@ -154,7 +154,7 @@ public final class CommandProcess {
     }
 
     private void limit(Duration time) {
-        var unused = end.copy()
+        end.copy()
                 .orTimeout(time.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(timeout -> {
                     end("killed at its time limit of " + time.toMillis() / 1000.0 + " s", GRACE);

@@ -272,7 +272,7 @@ public final class UpdatableChannel extends ForwardingChannelHandler implements 
     public void execute(Runnable task) {
         Channel over = present;
         if (over == null) {
-            var unused = open.thenRun(() -> execute(task));
+            open.thenRun(() -> execute(task));
             return;
         }
         try {

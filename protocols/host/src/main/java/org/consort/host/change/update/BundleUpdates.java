@@ -134,7 +134,7 @@ public final class BundleUpdates {
     /** Without its transport or protocol, a member can't agree on a view, and would only wait for the timeout. */
     public void endIfUnableToLeave() {
         if (isAway(status.transport()) || groupContext.modules().isAway(status.stack().protocol())) {
-            var unused = renew("the node is suspended while its transport or protocol is missing");
+            renew("the node is suspended while its transport or protocol is missing");
         }
     }
 
@@ -437,7 +437,7 @@ public final class BundleUpdates {
         Optional<Running> member = running.get();
         member.ifPresent(present -> {
             present.context().execute(() -> command.accept(present, done));
-            var unused = present.context().over().thenRun(() -> done.complete(true));
+            present.context().over().thenRun(() -> done.complete(true));
         });
         return member.isPresent();
     }

@@ -269,7 +269,7 @@ public final class ModelBundleUpdates {
             context.environment().after(POLL_NANOS, () -> context.execute(() -> drain(update)));
             return;
         }
-        var unused = submissions
+        submissions
                 .settled(Delivery.ATOMIC)
                 .thenRun(() -> context.execute(() -> {
                     update.settled = true;

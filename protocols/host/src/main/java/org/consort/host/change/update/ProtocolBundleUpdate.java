@@ -101,7 +101,7 @@ public final class ProtocolBundleUpdate implements MembershipListener {
         isProposing = true;
         CompletableFuture<Outcome<StackChangeResult>> outcome = new CompletableFuture<>();
         stackChange.proposeSameStack(outcome);
-        var unused = outcome.thenAccept(decided -> context.execute(() -> {
+        outcome.thenAccept(decided -> context.execute(() -> {
             isProposing = false;
             nextProposalNanos = context.now() + RETRY_NANOS;
             if (!(decided instanceof Outcome.Done)) {

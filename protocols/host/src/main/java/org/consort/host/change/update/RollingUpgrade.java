@@ -99,7 +99,7 @@ public final class RollingUpgrade implements MembershipListener {
                 .map(Member::name)
                 .filter(context.security()::mayChange)
                 .toList();
-        var unused = submit(new Announcement(installed, operators).entry()).thenAccept(outcome -> {
+        submit(new Announcement(installed, operators).entry()).thenAccept(outcome -> {
             if (!(outcome instanceof Outcome.Done)) {
                 mustRepeat = true;
             }
@@ -114,7 +114,7 @@ public final class RollingUpgrade implements MembershipListener {
             return;
         }
         tick();
-        var unused = submit(VersionLevels.raiseEntry(state.view()))
+        submit(VersionLevels.raiseEntry(state.view()))
                 .thenAccept(
                         result -> context.executors().callbacks().complete(() -> outcome.complete(outcomeOf(result))));
     }

@@ -138,7 +138,7 @@ public final class TransportBundleUpdate {
                 .toArray(CompletableFuture[]::new);
         // Last: from then on, nothing of this member runs.
         channels.stream().filter(context.executor()::isOn).forEach(UpdatableChannel::freeze);
-        var unused = CompletableFuture.allOf(elsewhere).thenRun(() -> gone.complete(true));
+        CompletableFuture.allOf(elsewhere).thenRun(() -> gone.complete(true));
     }
 
     /** The timeout of one update has passed. The current update may be a later one. */

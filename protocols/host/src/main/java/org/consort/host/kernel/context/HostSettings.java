@@ -193,7 +193,7 @@ public record HostSettings(
                 "group " + group.name() + ": 'static.members' must list different node names, separated by commas: ";
         for (String name : names) {
             try {
-                var unused = new MemberId(name, 0);
+                new MemberId(name, 0);
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(prefix + e.getMessage(), e);
             }

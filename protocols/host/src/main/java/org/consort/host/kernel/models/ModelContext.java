@@ -103,7 +103,7 @@ public final class ModelContext implements StateMachineContext {
                 .flip();
         boolean awaitsLevel =
                 context.isServing() && models.levelRefusal(slot, copy).isPresent();
-        var unused = submit(copy, Delivery.ATOMIC).thenAccept(outcome -> {
+        submit(copy, Delivery.ATOMIC).thenAccept(outcome -> {
             if (outcome instanceof Outcome.NotExecuted<?> refused
                     && (awaitsLevel || refused.reason().isRetryable())) {
                 // A member that has ended drops the task.

@@ -194,7 +194,7 @@ public final class NetworkPaths {
         if (threadPath != main && !isLeavingThread) {
             isLeavingThread = true;
             context.executor().endTurnsWith(owner::endCycle);
-            var unused = threadPath.channel.leaveThread(context.executor()).thenRun(this::onThreadReleased);
+            threadPath.channel.leaveThread(context.executor()).thenRun(this::onThreadReleased);
         }
     }
 

@@ -25,7 +25,7 @@ public abstract class Submission<T> extends CallbackFuture<T> {
     /** Returns a future that passes its outcome on to this one, and that the submitter can't cancel or complete. */
     OfOutcome relay() {
         OfOutcome own = new OfOutcome(kind(), () -> {});
-        var unused = own.thenAccept(this::finish);
+        own.thenAccept(this::finish);
         return own;
     }
 

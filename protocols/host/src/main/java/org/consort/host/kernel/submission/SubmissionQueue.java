@@ -183,7 +183,7 @@ public final class SubmissionQueue {
         Slab[] slabs = cut(target, payload);
         // The caller's future is not this one: cancelling it frees no memory.
         Submission.OfOutcome own = future.relay();
-        var unused = own.thenRun(() -> largeDone(length));
+        own.thenRun(() -> largeDone(length));
         boolean wakeNow;
         lock.lock();
         try {
