@@ -1,6 +1,7 @@
 package org.consort;
 
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Identifies a voter of a durable group. A vote belongs to a disk: a node keeps it across restarts, and does not have it with another disk.
@@ -12,6 +13,8 @@ public record VoterId(String name, long disk) {
 
     /** The {@linkplain Member#properties property} that has a member's disk in hexadecimal. A member that starts with an empty disk lacks it. */
     public static final String DISK_PROPERTY = "consort.disk";
+
+    private static final Pattern DISK = Pattern.compile("[0-9a-f]{1,16}");
 
     /**
      * Checks the name.
@@ -27,7 +30,7 @@ public record VoterId(String name, long disk) {
         String disk = member.properties().getOrDefault(DISK_PROPERTY, "");
         return new VoterId(
                 member.name(),
-                disk.matches("[0-9a-f]{1,16}")
+                DISK.matcher(disk).matches()
                         ? Long.parseUnsignedLong(disk, 16)
                         : member.id().incarnation());
     }
