@@ -311,7 +311,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
     private void applyLocalProposals(AgreementState agreement) {
         AgreementLog log = agreement.log();
         LocalProposals proposals = registry.proposals();
-        Optional<Object> more = agreement.exchange().proposed().isPresent()
+        Optional<Object> more = agreement.exchange().hasProposed()
                 ? proposals.takeFresh(log.name(), log.kind())
                 : proposals.take(log.name(), log.kind());
         more.ifPresent(agreement::propose);

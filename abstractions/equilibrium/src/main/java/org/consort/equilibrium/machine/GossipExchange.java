@@ -66,8 +66,8 @@ interface GossipExchange {
      */
     void check(Object value);
 
-    /** What this member has proposed, including proposals to a machine that this one replaces; empty if nothing. */
-    Optional<Object> proposed();
+    /** Whether this member has proposed anything, if only to a machine that this one replaces. */
+    boolean hasProposed();
 
     /**
      * Captures the state for a machine that replaces this one, here or at a new member. The returned function writes it, at any time and on any

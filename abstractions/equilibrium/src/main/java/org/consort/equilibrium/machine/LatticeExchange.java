@@ -151,8 +151,8 @@ final class LatticeExchange implements GossipExchange {
     }
 
     @Override
-    public Optional<Object> proposed() {
-        return ownProposals.isEmpty() ? Optional.empty() : Optional.of(ownProposals.value(new MaxMap()));
+    public boolean hasProposed() {
+        return !ownProposals.isEmpty();
     }
 
     @Override

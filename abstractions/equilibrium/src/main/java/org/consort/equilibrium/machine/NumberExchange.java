@@ -200,8 +200,8 @@ final class NumberExchange implements GossipExchange {
     }
 
     @Override
-    public Optional<Object> proposed() {
-        return own().proposed() ? Optional.of(own().input()) : Optional.empty();
+    public boolean hasProposed() {
+        return own().proposed();
     }
 
     @Override
