@@ -7,6 +7,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import org.consort.internal.Daemons;
 import org.consort.spi.Blocking;
 import org.osgi.framework.Bundle;
 import org.slf4j.Logger;
@@ -96,7 +97,7 @@ final class BundleCalls {
     }
 
     private static <T> Thread spawn(Callable<T> code, CompletableFuture<T> result) {
-        Thread thread = new Thread(
+        return Daemons.start(
                 () -> {
                     try {
                         result.complete(code.call());
@@ -105,9 +106,6 @@ final class BundleCalls {
                     }
                 },
                 "consort-feature-call");
-        thread.setDaemon(true);
-        thread.start();
-        return thread;
     }
 
     private static <T> T outcome(CompletableFuture<T> result, String failed) {

@@ -40,6 +40,7 @@ import org.consort.host.durable.backup.ReadOnlyDisk;
 import org.consort.host.durable.backup.SavedState;
 import org.consort.host.durable.storage.LogFiles;
 import org.consort.host.durable.storage.SnapshotFile;
+import org.consort.internal.Daemons;
 import org.consort.launcher.client.AdminSocket;
 import org.consort.launcher.client.ContainerProcess;
 import org.consort.launcher.client.EtcFolder;
@@ -65,11 +66,7 @@ public final class BackupCommands {
     /** Runs a command, reports its progress, and returns the exit code. */
     public static int run(String verb, CommandLine line, Path home) {
         BackupCommands commands = new BackupCommands(home, System.out, System.err);
-        Executors.newSingleThreadScheduledExecutor(task -> {
-                    Thread thread = new Thread(task, "consort-progress");
-                    thread.setDaemon(true);
-                    return thread;
-                })
+        Executors.newSingleThreadScheduledExecutor(task -> Daemons.create(task, "consort-progress"))
                 .scheduleWithFixedDelay(commands::printProgress, PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
         return commands.run(verb, line);
     }

@@ -1,5 +1,6 @@
 package org.consort.shell;
 
+import org.consort.internal.Daemons;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -32,8 +33,7 @@ public final class DeferredEtcdStart {
             // Only our launcher defers bundles.
             return;
         }
-        Thread thread = new Thread(lateBundles, "consort-etcd-start");
-        thread.setDaemon(true);
+        Thread thread = Daemons.create(lateBundles, "consort-etcd-start");
         thread.setUncaughtExceptionHandler((failed, e) -> LoggerFactory.getLogger(DeferredEtcdStart.class)
                 .error("the bundles of the etcd front end can't be started", e));
         thread.start();

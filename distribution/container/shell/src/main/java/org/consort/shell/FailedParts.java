@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.consort.internal.Daemons;
 import org.osgi.framework.Constants;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
@@ -33,7 +34,7 @@ public final class FailedParts {
 
     private final ServiceComponentRuntime components;
     private final ConfigurationAdmin configurations;
-    private final Thread thread = new Thread(this::run, "consort-retry");
+    private final Thread thread = Daemons.create(this::run, "consort-retry");
     /** How often a part was found failed, by PID. */
     private final Map<String, Integer> failedChecks = new HashMap<>();
 
@@ -44,7 +45,6 @@ public final class FailedParts {
     public FailedParts(@Reference ServiceComponentRuntime components, @Reference ConfigurationAdmin configurations) {
         this.components = components;
         this.configurations = configurations;
-        thread.setDaemon(true);
         thread.start();
     }
 
