@@ -44,19 +44,9 @@ final class JobLifecycle {
 
     /** Returns the job as written by the log entry of this revision. */
     static Job written(Job job, long revision) {
-        return new Job(
-                job.spec(),
-                job.index() == THIS_ENTRY ? revision : job.index(),
-                job.state(),
-                job.attempt()
-                        .map(last -> last.token() == THIS_ENTRY
-                                ? with(last, revision, last.cancelled(), last.returned())
-                                : last),
-                job.submitted(),
-                job.ended(),
-                job.exitCode(),
-                job.detail(),
-                job.archives());
+        Optional<Attempt> attempt = job.attempt()
+                .map(last -> last.token() == THIS_ENTRY ? with(last, revision, last.cancelled(), last.returned()) : last);
+        return inSameState(job, job.index() == THIS_ENTRY ? revision : job.index(), attempt, job.detail(), job.archives());
     }
 
     /** A member has taken the job. */
@@ -127,16 +117,9 @@ final class JobLifecycle {
         if (job.state() == QUEUED) {
             return finished(job, CANCELLED, ExitStatus.because("cancelled while queued"), now);
         }
-        return new Job(
-                job.spec(),
-                job.index(),
-                job.state(),
-                job.attempt().map(last -> with(last, last.token(), true, last.returned())),
-                job.submitted(),
-                job.ended(),
-                job.exitCode(),
-                job.state() == RUNNING ? "is being cancelled" : job.detail(),
-                job.archives());
+        Optional<Attempt> attempt = job.attempt().map(last -> with(last, last.token(), true, last.returned()));
+        String detail = job.state() == RUNNING ? "is being cancelled" : job.detail();
+        return inSameState(job, job.index(), attempt, detail, job.archives());
     }
 
     /** Adds to what a job's state says. */
@@ -146,16 +129,7 @@ final class JobLifecycle {
 
     /** The same job with another description. */
     static Job described(Job job, String detail, List<Job.Archive> archives) {
-        return new Job(
-                job.spec(),
-                job.index(),
-                job.state(),
-                job.attempt(),
-                job.submitted(),
-                job.ended(),
-                job.exitCode(),
-                detail,
-                archives);
+        return inSameState(job, job.index(), job.attempt(), detail, archives);
     }
 
     static Job lost(Job job, String because, Instant now) {
@@ -212,6 +186,12 @@ final class JobLifecycle {
 
     private static Attempt with(Attempt last, long token, boolean cancelled, boolean returned) {
         return new Attempt(last.number(), last.member(), token, last.started(), cancelled, last.slots(), returned);
+    }
+
+    private static Job inSameState(
+            Job job, long index, Optional<Attempt> attempt, String detail, List<Job.Archive> archives) {
+        return new Job(
+                job.spec(), index, job.state(), attempt, job.submitted(), job.ended(), job.exitCode(), detail, archives);
     }
 
     private static Job with(Job job, Job.State state, Attempt attempt, String why) {
