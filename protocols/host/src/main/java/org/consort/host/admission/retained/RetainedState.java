@@ -36,7 +36,8 @@ import org.slf4j.LoggerFactory;
  * The state that this node had as a member, from when it starts to rejoin until it is a member. If no node is left that
  * is in the group, the one that has retained most continues with it. See {@code docs/internals/adr/0041-retained-state.md}.
  * It is also the state from which the node continues if a member sends it the entries that it has missed ({@code
- * docs/internals/adr/0047-incremental-rejoin.md}). A node with a log on disk keeps a copy so that it need not read its snapshot again. While the code of a node is restarted, the state
+ * docs/internals/adr/0047-incremental-rejoin.md}). A node with a log on disk keeps a copy so that it need not read its snapshot again, or as a spare if its protocol may be
+ * unable to read the log. While the code of a node is restarted, the state
  * waits as a {@link SuspendedState}.
  *
  * <p>Group's thread; the state itself is written and read on the transfer executor.

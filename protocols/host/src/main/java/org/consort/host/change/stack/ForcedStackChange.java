@@ -291,13 +291,12 @@ public final class ForcedStackChange {
         if (now == null || nowNanos < now.untilNanos) {
             return;
         }
+        Optional<String> oneWay = now.evenIfOrdering ? Optional.empty() : replicas.oneWayLinks();
         if (now.chosen.isEmpty() && now.isAutomatic) {
             now.asked.removeAll(now.offers.keySet());
             finish(now, refused("no answer from " + now.asked + ", which may have more of the log"));
-        } else if (now.chosen.isEmpty()
-                && !now.evenIfOrdering
-                && replicas.oneWayLinks().isPresent()) {
-            finish(now, refused(replicas.oneWayLinks().get() + ". To continue without them, add --insist"));
+        } else if (now.chosen.isEmpty() && oneWay.isPresent()) {
+            finish(now, refused(oneWay.get() + ". To continue without them, add --insist"));
         } else if (now.chosen.isEmpty()) {
             now.asked.retainAll(now.offers.keySet());
             choose(now);

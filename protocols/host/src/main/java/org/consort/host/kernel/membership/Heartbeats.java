@@ -71,9 +71,9 @@ public final class Heartbeats implements MembershipListener {
             // To a member, any frame is a sign of life. Other nodes need to know this member's view, and so does a
             // member now and then.
             boolean silent = nowNanos - peer.lastSentNanos() + slackNanos >= intervalNanos;
-            boolean unsaid = nowNanos - peer.lastHeartbeatNanos() + slackNanos
+            boolean isDue = nowNanos - peer.lastHeartbeatNanos() + slackNanos
                     >= (peer.isMember() ? MEMBER_INTERVAL_FACTOR : 1) * intervalNanos;
-            if (peer.isOutboundUp() && (peer.isMember() && silent || unsaid)) {
+            if (peer.isOutboundUp() && (peer.isMember() && silent || isDue)) {
                 peer.heartbeatSent(nowNanos);
                 if (peer.hasDeparted() || peer.isSuspected()) {
                     // It may have forgotten this member and closed its link to here. Without that link it can't answer.
