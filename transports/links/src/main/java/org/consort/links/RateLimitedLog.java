@@ -27,9 +27,9 @@ public final class RateLimitedLog {
         long start = periodStart.get();
         long now = System.nanoTime();
         if (now - start > PERIOD_NANOS && periodStart.compareAndSet(start, now)) {
-            int unsaid = lines.getAndSet(0) - LINES_PER_PERIOD;
-            if (unsaid > 0) {
-                log.warn("CONSORT-T101 {} more warnings of this kind were not logged; see the statistics", unsaid);
+            int omitted = lines.getAndSet(0) - LINES_PER_PERIOD;
+            if (omitted > 0) {
+                log.warn("CONSORT-T101 {} more warnings of this kind were not logged; see the statistics", omitted);
             }
         }
         if (lines.incrementAndGet() <= LINES_PER_PERIOD) {
