@@ -1,7 +1,5 @@
 package org.consort.simulation;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -12,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome;
-import org.consort.View;
 import org.consort.control.Change;
 import org.consort.control.ChangeExecution;
 import org.consort.control.ChangeHandler;
@@ -22,12 +19,9 @@ import org.consort.control.Decision;
 import org.consort.control.InlineHandler;
 import org.consort.control.machine.ControlFactory;
 import org.consort.spi.Settings;
-import org.consort.spi.model.Entry;
 import org.consort.spi.model.Model;
-import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
-import org.consort.spi.protocol.Tally;
 
 /**
  * Peer-to-peer control with an application at each node: it registers its handlers once, before the first incarnation, and submits changes as long as
@@ -205,10 +199,15 @@ final class ControlWorkload extends WrappedFactory {
     }
 
     /** Control's machine, whose timers also wake the application. */
-    private record Driven(StateMachine machine, StateMachineContext context, Application application)
-            implements StateMachine {
+    private static final class Driven extends ForwardingMachine {
 
-        Driven {
+        private final StateMachineContext context;
+        private final Application application;
+
+        Driven(StateMachine machine, StateMachineContext context, Application application) {
+            super(machine);
+            this.context = context;
+            this.application = application;
             context.callAfter(GAP_NANOS, TOKEN);
         }
 
@@ -220,41 +219,6 @@ final class ControlWorkload extends WrappedFactory {
                 application.submit();
                 context.callAfter(GAP_NANOS, TOKEN);
             }
-        }
-
-        @Override
-        public ByteBuffer apply(Entry entry) {
-            return machine.apply(entry);
-        }
-
-        @Override
-        public void receive(Entry entry) {
-            machine.receive(entry);
-        }
-
-        @Override
-        public void viewChanged(View view) {
-            machine.viewChanged(view);
-        }
-
-        @Override
-        public void tallied(Tally tally, long index) {
-            machine.tallied(tally, index);
-        }
-
-        @Override
-        public Snapshot snapshot() {
-            return machine.snapshot();
-        }
-
-        @Override
-        public void restore(InputStream in) throws IOException {
-            machine.restore(in);
-        }
-
-        @Override
-        public void stop() {
-            machine.stop();
         }
     }
 }
