@@ -33,6 +33,7 @@ abstract class Call {
     /** The response that is being sent in chunks, and those that follow it. */
     private final Deque<Response.Cursor> unsent = new ArrayDeque<>(0);
 
+    private CompletableFuture<?> lastWrite = CompletableFuture.completedFuture(null);
     private long sentBytes;
     private boolean isWaiting;
     private boolean isEnded;
@@ -214,6 +215,23 @@ abstract class Call {
         } else {
             endListeners.add(task);
         }
+    }
+
+    /** Like {@link #whenEnded}, but also waits for the call's write, which keeps the request in memory even if the client has given up. */
+    final void whenReleased(Runnable task) {
+        whenEnded(() -> {
+            if (lastWrite.isDone()) {
+                task.run();
+            } else {
+                lastWrite.whenCompleteAsync((result, failure) -> task.run(), loop);
+            }
+        });
+    }
+
+    /** Like {@link #await}, for a write. */
+    final <T> void awaitWrite(CompletableFuture<T> write, Consumer<T> then) {
+        lastWrite = write;
+        await(write, then);
     }
 
     /** Continues on the event loop with the result of a request. A failure ends the call. Any thread. */

@@ -79,8 +79,8 @@ final class CallLimit {
                 callsByPeer.remove(call.peer());
             }
             calls--;
-            bytes -= entry.size;
         });
+        call.whenReleased(() -> bytes -= entry.size);
         return entry;
     }
 
@@ -107,7 +107,7 @@ final class CallLimit {
             this.call = call;
         }
 
-        /** Counts a request until the call gets its next one, or ends. Throws etcd's error if there is no room for it. */
+        /** Counts a request until the call gets its next one, or is released. Throws etcd's error if there is no room for it. */
         void hold(int requestBytes, long operations) {
             bytes -= size;
             size = requestBytes + OPERATION_BYTES * operations;

@@ -71,7 +71,7 @@ record KvService(Store store, int transactionLimit, Executor readers, ResponseBu
     /** If the database rejects the request as too large, nothing has changed. It then waits for the budget, and runs as a large transaction. */
     private <M extends Message> void write(
             Call call, Function<TxnPlan, Function<TxnPlan.Results, Response<M>>> planner) {
-        Runnable large = () -> call.await(
+        Runnable large = () -> call.awaitWrite(
                 store.writeLarge(call.credentials(), plan -> planner.apply(plan).andThen(KvService::prepare), readers),
                 call::respond);
         CompletableFuture<Optional<Response<?>>> ordinary = store.write(call.credentials(), planner)
@@ -79,7 +79,7 @@ record KvService(Store store, int transactionLimit, Executor readers, ResponseBu
                 .exceptionallyCompose(failure -> EtcdError.isRejection(failure, DatabaseError.LIMIT)
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : CompletableFuture.failedFuture(failure));
-        call.await(ordinary, response -> {
+        call.awaitWrite(ordinary, response -> {
             if (response.isPresent()) {
                 if (response.get().hasItems()) {
                     budget.hold(call, response.get().size());

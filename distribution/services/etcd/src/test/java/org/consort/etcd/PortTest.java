@@ -1,5 +1,10 @@
 package org.consort.etcd;
 
+import org.consort.etcd.proto.TxnResponse;
+import org.consort.Message;
+import org.consort.GroupListener;
+import java.util.concurrent.CompletableFuture;
+import java.nio.ByteBuffer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -182,6 +187,44 @@ class PortTest extends ThreeServers {
                 TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestTxn(inner));
         try (TestClient client = new TestClient(start(consort.group("a"), Map.of("buffers.limit.mb", "8")))) {
             TestClient.assertFails(EtcdError.TOO_MANY_REQUESTS, () -> client.txn(outer));
+        }
+    }
+
+    @Test
+    void a_cancelled_transaction_counts_towards_the_memory_limit_until_it_is_answered() throws Exception {
+        CompletableFuture<Void> unblocked = new CompletableFuture<>();
+        try (TestClient slow = new TestClient(start(consort.group("a"), Map.of("buffers.limit.mb", "4")));
+                TestClient other = new TestClient(start(consort.group("b"), Map.of()))) {
+            slow.put("k", "v");
+            other.put("k", "v");
+            var changes = other.watchStream()
+                    .send(WatchRequest.newBuilder()
+                            .setCreateRequest(WatchCreateRequest.newBuilder().setKey(TestClient.bytes("k"))));
+            assertTrue(changes.next().getCreated());
+            consort.group("a").listen(new GroupListener() {
+                @Override
+                public void onMessage(Message message) {
+                    unblocked.join();
+                }
+            });
+            consort.group("b").submit(ByteBuffer.allocate(1)).join();
+            TxnRequest.Builder large = TxnRequest.newBuilder()
+                    .addSuccess(RequestOp.newBuilder().setRequestPut(TestClient.putOf("k", "x".repeat(130_000))));
+
+            for (int i = 0; i < 32; i++) {
+                var call = slow.open("etcdserverpb.KV/Txn", TxnResponse.getDefaultInstance())
+                        .send(large)
+                        .halfClose();
+                assertEquals(1, changes.next().getEventsCount());
+                call.cancel();
+            }
+
+            TestClient.assertFails(EtcdError.TOO_MANY_REQUESTS, () -> slow.txn(large));
+            unblocked.complete(null);
+            slow.put("k", "v");
+            assertTrue(slow.txn(large).getSucceeded());
+        } finally {
+            unblocked.complete(null);
         }
     }
 
