@@ -94,15 +94,28 @@ class MemoryBudgetTest {
         NodeMemory node = new NodeMemory(HEAP);
         NodeMemory.GroupMemory first = node.open();
         NodeMemory.GroupMemory second = node.open();
-        MemoryBudget rows = first.model(0);
+        MemoryBudget rows = first.model(0, false);
         rows.reportState(10 * MIB);
         assertEquals(96 * MIB, rows.stateLimitBytes());
 
-        first.model(1).reportState(20 * MIB);
-        second.model(0).reportState(30 * MIB);
+        first.model(1, false).reportState(20 * MIB);
+        second.model(0, false).reportState(30 * MIB);
         assertEquals(46 * MIB, rows.stateLimitBytes());
         second.close();
         assertEquals(76 * MIB, rows.stateLimitBytes());
+    }
+
+    @Test
+    void a_model_with_its_own_limit_neither_starves_the_others_nor_hides_their_warning() {
+        NodeMemory.GroupMemory group = new NodeMemory(HEAP).open();
+        MemoryBudget rows = group.model(0, false);
+
+        group.model(1, true).reportState(200 * MIB);
+        assertEquals(96 * MIB, rows.stateLimitBytes());
+        assertEquals("", group.warning());
+
+        rows.reportState(90 * MIB);
+        assertTrue(group.warning().contains("90 % full"));
     }
 
     @Test
@@ -114,9 +127,9 @@ class MemoryBudgetTest {
         group.reported("b", new MemberReport.Capacity(HEAP, MIB));
 
         group.follow(view(a), List.of(new VoterId("b", 1)));
-        assertEquals(MIB, group.model(0).stateLimitBytes());
+        assertEquals(MIB, group.model(0, false).stateLimitBytes());
         group.follow(view(a), List.of());
-        assertEquals(96 * MIB, group.model(0).stateLimitBytes());
+        assertEquals(96 * MIB, group.model(0, false).stateLimitBytes());
     }
 
     @ParameterizedTest
@@ -213,7 +226,7 @@ class MemoryBudgetTest {
     void a_backup_whose_reader_stops_fails_only_if_writes_need_its_memory() {
         cluster.startAll("a");
         for (boolean isFull : List.of(false, true)) {
-            ((HostedGroup) cluster.group("a")).context().memory().model(0).reportSnapshot(isFull ? 1L << 40 : 0);
+            ((HostedGroup) cluster.group("a")).context().memory().model(0, false).reportSnapshot(isFull ? 1L << 40 : 0);
             var backup = cluster.group("a").backup(new ByteArrayOutputStream() {
                 @Override
                 public void flush() {

@@ -14,14 +14,12 @@ import org.consort.host.base.wire.FrameKind;
 import org.consort.host.base.wire.Heartbeat;
 import org.consort.host.change.stack.VoterChanges;
 import org.consort.host.kernel.context.Phase;
-import org.consort.host.kernel.models.GroupModels;
 import org.consort.host.kernel.peers.Peer;
 import org.consort.spi.transport.ChannelHandler;
 
 /** The role of a member in the view. */
 final class Serving implements Role {
     private final Parts parts;
-    private final GroupModels models;
     private final PartitionProbe probe;
     private final VoterChanges voterChanges;
     private final GracefulLeave leave;
@@ -29,7 +27,6 @@ final class Serving implements Role {
 
     Serving(Parts parts, FrameDispatcher frames, MemberOwner owner) {
         this.parts = parts;
-        this.models = owner.models();
         this.probe = new PartitionProbe(parts.context, parts.peers, parts.paths, parts.search);
         this.voterChanges = new VoterChanges(parts.context, parts.state, parts.peers, parts.sender);
         this.leave = new GracefulLeave(parts.context, parts.state, parts.submissions, owner::request);
@@ -83,7 +80,7 @@ final class Serving implements Role {
             parts.ejection.tick(now);
         }
         if (!parts.context.hasEnded()) {
-            parts.reporter.checkStore(models.hasOwnLimit());
+            parts.reporter.checkStore();
             parts.backpressure.tick(now);
         }
     }

@@ -118,9 +118,9 @@ final class StatusReporter implements MembershipListener {
                         state.namedStack(), state.epoch(), state.protocol().statistics());
     }
 
-    /** Reports a nearly full store, unless a model has its own limit, to which the budget does not apply. */
-    void checkStore(boolean hasOwnLimit) {
-        storeNearlyFull.set(hasOwnLimit ? "" : context.memory().warning());
+    /** Reports a nearly full store. */
+    void checkStore() {
+        storeNearlyFull.set(context.memory().warning());
     }
 
     /** Reports a stall as soon as it has lasted long enough. */

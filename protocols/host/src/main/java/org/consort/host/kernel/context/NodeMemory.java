@@ -136,10 +136,15 @@ public final class NodeMemory {
                     : Optional.empty();
         }
 
-        /** The budget of the model in this slot. */
-        public MemoryBudget model(int slot) {
+        /**
+         * The budget of the model in this slot.
+         *
+         * @param hasOwnLimit whether a setting limits its state. That state then takes nothing from the share of the others
+         */
+        public MemoryBudget model(int slot, boolean hasOwnLimit) {
             synchronized (NodeMemory.this) {
                 ModelMemory model = models.computeIfAbsent(slot, unused -> new ModelMemory(this));
+                model.hasOwnLimit = hasOwnLimit;
                 divide();
                 return model;
             }
@@ -182,7 +187,7 @@ public final class NodeMemory {
         /** The size of the group's state, as its models report it. */
         public long usedBytes() {
             synchronized (NodeMemory.this) {
-                return stateBytes();
+                return models.values().stream().mapToLong(model -> model.usedBytes).sum();
             }
         }
 
@@ -195,10 +200,11 @@ public final class NodeMemory {
             }
         }
 
+        /** What counts towards the share for state. */
         private long stateBytes() {
             long sum = 0;
             for (ModelMemory model : models.values()) {
-                sum += model.usedBytes;
+                sum += model.hasOwnLimit ? 0 : model.usedBytes;
             }
             return sum;
         }
@@ -227,6 +233,7 @@ public final class NodeMemory {
         private final GroupMemory group;
         private volatile long usedBytes;
         private volatile long limitBytes;
+        private boolean hasOwnLimit;
 
         ModelMemory(GroupMemory group) {
             this.group = group;

@@ -26,7 +26,6 @@ public final class GroupModels {
     private final Group group;
     private volatile Runnable onChange = () -> {};
     private volatile Optional<String> missingModel = Optional.empty();
-    private volatile boolean hasOwnLimit;
 
     private GroupModels(Settings settings, Group group) {
         this.settings = settings;
@@ -58,9 +57,6 @@ public final class GroupModels {
         }
         int number = earlier.map(ModelSlot::number).orElse(slots.size());
         ModelSlot slot = new ModelSlot(number, factory, settings.under(factory.name()), group);
-        if (settings.values().containsKey(factory.name() + ".limit.bytes")) {
-            hasOwnLimit = true;
-        }
         earlier.ifPresentOrElse(old -> slots.set(number, slot), () -> slots.add(slot));
         return slot;
     }
@@ -147,8 +143,8 @@ public final class GroupModels {
         return new StateMachineLookup(machines);
     }
 
-    /** Whether a setting replaces the memory budget for the state of some model. */
-    public boolean hasOwnLimit() {
-        return hasOwnLimit;
+    /** Whether a setting replaces the memory budget for the state of the model in this slot. */
+    public boolean hasOwnLimit(int slot) {
+        return settings.values().containsKey(slots.get(slot).name() + ".limit.bytes");
     }
 }

@@ -1,5 +1,6 @@
 package org.consort.host.kernel.models;
 
+import org.consort.spi.model.MemoryBudget;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -127,7 +128,8 @@ public final class MemberModels {
 
     /** Creates the context for the state machine that serves this slot from now on. */
     public ModelContext newContext(int slot, int target) {
-        ModelContext made = new ModelContext(context, group, submissions, reads, votes, this, slot, target);
+        MemoryBudget memory = context.memory().model(slot, models.hasOwnLimit(slot));
+        ModelContext made = new ModelContext(context, group, submissions, reads, votes, this, memory, slot, target);
         contexts.put(slot, made);
         return made;
     }

@@ -44,6 +44,7 @@ public final class ModelContext implements StateMachineContext {
             LinearizableReads reads,
             VoteAnswers votes,
             MemberModels models,
+            MemoryBudget memory,
             int slot,
             int target) {
         this.context = context;
@@ -52,7 +53,7 @@ public final class ModelContext implements StateMachineContext {
         this.reads = reads;
         this.votes = votes;
         this.models = models;
-        this.memory = context.memory().model(slot);
+        this.memory = memory;
         this.slot = slot;
         this.target = target;
     }
