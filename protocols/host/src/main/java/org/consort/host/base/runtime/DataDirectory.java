@@ -94,7 +94,13 @@ public final class DataDirectory {
         }
     }
 
-    /** Deletes the temporary directories of processes that have ended. Without {@code consort.data}, nodes of the same name share this directory. */
+    /** Creates an empty file, which a later process deletes if this one leaves it behind. */
+    public Path createTempFile() throws IOException {
+        PrivateDirectory.create(path);
+        return Files.createTempFile(path, ownPrefix(), "");
+    }
+
+    /** Deletes the temporary files and directories of processes that have ended. Without {@code consort.data}, nodes of the same name share this directory. */
     void deleteStaleTempDirectories() {
         for (String name : Objects.requireNonNullElse(path.toFile().list(), new String[0])) {
             Matcher parts = TEMP_DIRECTORY.matcher(name);

@@ -229,8 +229,7 @@ public final class StateRescue {
         for (int number = 2; Files.exists(file); number++) {
             file = directory.resolve(name + "." + number + ".backup");
         }
-        PrivateDirectory.create(directory);
-        Path partial = Files.createTempFile(directory, "rescue-", ".partial");
+        Path partial = groupContext.environment().dataDirectory().createTempFile();
         try (Disk folder = new JvmDisk(directory)) {
             try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
                 BackupFile.write(

@@ -17,6 +17,8 @@ class TempDirectoryTest {
     void only_the_directories_of_processes_that_have_ended_are_deleted(@TempDir Path folder) throws IOException {
         DataDirectory data = new DataDirectory(folder);
         Path own = data.createTempDirectory();
+        Path ownFile = data.createTempFile();
+        Files.createFile(folder.resolve(ownFile.getFileName().toString().replaceFirst("\\d+", "2000000000")));
         Path running = Files.createDirectory(folder.resolve(
                 "tmp-" + ProcessHandle.current().parent().orElseThrow().pid() + "-1-1"));
         Path foreign = Files.createDirectory(folder.resolve("tmp-notes"));
@@ -26,7 +28,7 @@ class TempDirectoryTest {
         data.deleteStaleTempDirectories();
 
         try (Stream<Path> left = Files.list(folder)) {
-            assertEquals(Set.of(own, running, foreign), left.collect(Collectors.toSet()));
+            assertEquals(Set.of(own, ownFile, running, foreign), left.collect(Collectors.toSet()));
         }
     }
 }
