@@ -97,6 +97,21 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
         }
     }
 
+    /** Refuses a bean whose {@link Leader} method was hidden behind its declared type at the start, and so would never run. */
+    void checkKnown(Class<?> type) {
+        annotatedMethods(type, Leader.class).forEach((method, election) -> {
+            Candidate candidate = candidates.get(resolve(election.value()));
+            if (isRunning && (candidate == null || candidate.task == null)) {
+                throw unknown(resolve(election.value()), method);
+            }
+        });
+    }
+
+    private static IllegalStateException unknown(String election, Method method) {
+        return new IllegalStateException("the election '" + election + "' of " + method
+                + " was not known at the start: declare the bean with its class, or don't make it lazy");
+    }
+
     private Candidate candidate(String election) {
         return candidates.computeIfAbsent(resolve(election), Candidate::new);
     }
@@ -112,8 +127,7 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
                         .value());
         Candidate candidate = candidates.get(election);
         if (candidate == null && isRunning) {
-            throw new IllegalStateException("the election '" + election + "' of " + method
-                    + " was not known at the start: declare the bean with its class, or don't make it lazy");
+            throw unknown(election, method);
         }
         if (candidate != null) {
             Long warnedNanos = candidate.warnedNanos.get(method);

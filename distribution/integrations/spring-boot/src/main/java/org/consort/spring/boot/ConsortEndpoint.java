@@ -75,6 +75,8 @@ public class ConsortEndpoint {
             return problem(WebEndpointResponse.STATUS_NOT_FOUND, "there is no group '" + group + "'");
         } else if (!force) {
             return problem(WebEndpointResponse.STATUS_BAD_REQUEST, "'force' must be true");
+        } else if (found.get().state() == Group.State.ACTIVE) {
+            return problem(STATUS_CONFLICT, "the group is not blocked, so there is nothing to force");
         }
         try {
             StackChangeResult result = Outcome.of(

@@ -18,8 +18,10 @@ final class IfLeaderPostProcessor extends AbstractBeanFactoryAwareAdvisingPostPr
 
     private static final long serialVersionUID = 1L;
 
+    private final transient SingletonSupplier<Candidates> candidates;
+
     IfLeaderPostProcessor(ObjectProvider<Candidates> provider) {
-        SingletonSupplier<Candidates> candidates = SingletonSupplier.of(provider::getObject);
+        candidates = SingletonSupplier.of(provider::getObject);
         MethodInterceptor interceptor = invocation -> {
             candidates.obtain().callIfLeader(targetMethod(invocation), invocation);
             return null;
@@ -29,6 +31,14 @@ final class IfLeaderPostProcessor extends AbstractBeanFactoryAwareAdvisingPostPr
         // Outside of a transaction, so that its commit is part of the call, but on the thread that @Async chooses.
         setBeforeExistingAdvisors(true);
         setOrder(LOWEST_PRECEDENCE - 1);
+    }
+
+    @Override
+    public Object postProcessBeforeInitialization(Object bean, String name) {
+        if (!Candidates.annotatedMethods(bean.getClass(), Leader.class).isEmpty()) {
+            candidates.obtain().checkKnown(bean.getClass());
+        }
+        return bean;
     }
 
     private static Method targetMethod(MethodInvocation invocation) {

@@ -1,5 +1,9 @@
 package org.consort.spring.boot;
 
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.core.JsonParser;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.reflect.Type;
@@ -21,9 +25,11 @@ import tools.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
 
 /**
  * Encodes ordinary beans with a copy of the application's Jackson mapper. The copy ignores unknown properties, so that a bean can change between two
- * deployments. It allows no polymorphic typing by class name.
+ * deployments. It allows neither polymorphic typing by class name, nor properties of type {@link Class}.
  */
 final class JsonEncoding implements ValueEncoding {
+
+    private static final String NO_CLASSES = "a stored value must not choose a class: use an enum or a name";
 
     private final Supplier<Mapper> mapper;
 
@@ -127,12 +133,22 @@ final class JsonEncoding implements ValueEncoding {
     }
 
     private record Jackson2(com.fasterxml.jackson.databind.ObjectMapper json) implements Mapper {
+        private static final class NoClass extends com.fasterxml.jackson.databind.JsonDeserializer<Class<?>> {
+            @Override
+            public Class<?> deserialize(
+                    com.fasterxml.jackson.core.JsonParser in, com.fasterxml.jackson.databind.DeserializationContext context) {
+                throw new IllegalArgumentException(NO_CLASSES);
+            }
+        }
+
         static @Nullable Mapper of(BeanFactory beans) {
             var own = beans.getBeanProvider(com.fasterxml.jackson.databind.ObjectMapper.class)
                     .getIfUnique();
             return own == null
                     ? null
                     : new Jackson2(own.copy()
+                            .registerModule(new com.fasterxml.jackson.databind.module.SimpleModule("consort")
+                                    .addDeserializer(Class.class, new NoClass()))
                             .deactivateDefaultTyping()
                             .setPolymorphicTypeValidator(
                                     com.fasterxml.jackson.databind.jsontype.BasicPolymorphicTypeValidator.builder()
@@ -164,11 +180,19 @@ final class JsonEncoding implements ValueEncoding {
     }
 
     private record Jackson3(ObjectMapper json) implements Mapper {
+        private static final class NoClass extends ValueDeserializer<Class<?>> {
+            @Override
+            public Class<?> deserialize(JsonParser in, DeserializationContext context) {
+                throw new IllegalArgumentException(NO_CLASSES);
+            }
+        }
+
         static @Nullable Mapper of(BeanFactory beans) {
             ObjectMapper own = beans.getBeanProvider(ObjectMapper.class).getIfUnique();
             return own == null
                     ? null
                     : new Jackson3(own.rebuild()
+                            .addModule(new SimpleModule("consort").addDeserializer(Class.class, new NoClass()))
                             .deactivateDefaultTyping()
                             .polymorphicTypeValidator(
                                     BasicPolymorphicTypeValidator.builder().build())

@@ -1,5 +1,7 @@
 package org.consort.spring.boot;
 
+import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Bean;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -162,6 +164,23 @@ class CandidatesTest {
 
         context.start();
         Await.until("it leads again", () -> runs(context.getBean(Billing.class)));
+    }
+
+    static class Hidden {
+        @Bean
+        @Lazy
+        Object hidden(Group group) {
+            return new Billing(group);
+        }
+    }
+
+    @Test
+    void a_lazy_bean_whose_declared_type_hides_its_method_is_refused() {
+        var context = applications.start(consort.group("a"), Hidden.class);
+
+        var failure = assertThrows(RuntimeException.class, () -> context.getBean("hidden"));
+
+        assertTrue(failure.getMessage().contains("declare the bean with its class"), failure::toString);
     }
 
     @EnableScheduling

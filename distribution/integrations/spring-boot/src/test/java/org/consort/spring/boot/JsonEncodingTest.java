@@ -84,6 +84,10 @@ class JsonEncodingTest {
     @JsonTypeInfo(use = JsonTypeInfo.Id.CLASS)
     public static class ByClass extends Old.Cart {}
 
+    public static class WithClass {
+        public Class<?> type = String.class;
+    }
+
     @ParameterizedTest
     @ValueSource(classes = {Jackson2.class, Jackson3.class})
     void beans_evolve_and_need_no_equals(Class<?> mapper) {
@@ -121,6 +125,9 @@ class JsonEncodingTest {
         assertRefused(
                 "ByClass",
                 () -> DistributedMap.of(group, "c", String.class, ByClass.class).put("k", new ByClass()));
+        assertRefused(
+                "must not choose a class",
+                () -> DistributedMap.of(group, "w", String.class, WithClass.class).put("k", new WithClass()));
     }
 
     static class Counted {
