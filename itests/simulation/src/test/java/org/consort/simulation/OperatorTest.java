@@ -12,9 +12,9 @@ class OperatorTest {
         seeds.forEach(OperatorRun::run);
     }
 
-    @Test
-    void a_forgotten_node_joins_the_only_voter() {
-        OperatorRun.run(156);
+    @FixedSeeds(100)
+    void a_forgotten_node_boots(Seeds.Chunk seeds) {
+        seeds.forEach(seed -> OperatorRun.run(seed, Task.BOOT_FORGOTTEN));
     }
 
     @Test
