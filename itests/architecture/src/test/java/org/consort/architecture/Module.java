@@ -99,12 +99,15 @@ record Module(String path, Path folder) {
 
     /** Its compiled main classes, without copies of other modules'; never silently none where there are sources. */
     JavaClasses classes() {
+        return classes(new ClassFileImporter().importPath(classFolder()));
+    }
+
+    /** The same, out of classes that are imported already. */
+    JavaClasses classes(JavaClasses imported) {
         Path target = classFolder();
         boolean hasTypes = mainSources().stream().anyMatch(source -> !source.endsWith("package-info.java"));
         Set<String> packages = mainSources().stream().map(this::packageOf).collect(Collectors.toSet());
-        JavaClasses found = new ClassFileImporter()
-                .importPath(target)
-                .that(DescribedPredicate.describe("its own", type -> packages.contains(type.getPackageName())));
+        JavaClasses found = imported.that(DescribedPredicate.describe("its own", type -> packages.contains(type.getPackageName())));
         if (hasTypes && found.isEmpty()) {
             throw new IllegalStateException("no classes of " + path + " found in " + target
                     + ": run the build from the root of the repository; a new module is also a dependency in "

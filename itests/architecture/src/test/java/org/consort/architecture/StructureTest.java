@@ -29,7 +29,11 @@ class StructureTest {
 
     private static final Pattern OURS = Pattern.compile("org\\.consort[\\w.]*");
 
-    private final Map<Module, JavaClasses> all = load();
+    private final List<Module> modules =
+            Repository.modules(module -> !module.mainSources().isEmpty());
+    private final JavaClasses together = new ClassFileImporter()
+            .importPaths(modules.stream().map(Module::classFolder).toList());
+    private final Map<Module, JavaClasses> all = byModule();
 
     @Test
     void every_module_with_sources_is_looked_at() {
@@ -49,9 +53,6 @@ class StructureTest {
 
     @Test
     void packages_depend_on_each_other_without_cycles() {
-        List<Path> folders = all.keySet().stream().map(Module::classFolder).toList();
-        JavaClasses together = new ClassFileImporter().importPaths(folders);
-
         assertEquals(List.of(), Dependencies.cycles(together));
     }
 
@@ -197,13 +198,9 @@ class StructureTest {
         return found;
     }
 
-    private static Map<Module, JavaClasses> load() {
+    private Map<Module, JavaClasses> byModule() {
         Map<Module, JavaClasses> loaded = new LinkedHashMap<>();
-        for (Module module : Repository.modules()) {
-            if (!module.mainSources().isEmpty()) {
-                loaded.put(module, module.classes());
-            }
-        }
+        modules.forEach(module -> loaded.put(module, module.classes(together)));
         return loaded;
     }
 }
