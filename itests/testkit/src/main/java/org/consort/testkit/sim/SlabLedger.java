@@ -1,5 +1,6 @@
 package org.consort.testkit.sim;
 
+import java.util.Arrays;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,10 +37,11 @@ public final class SlabLedger {
      */
     public void inspect() {
         for (ByteBuffer bytes : freed) {
-            for (byte each : bytes.array()) {
-                if (each != POISON) {
-                    throw new IllegalStateException("a slab was written to after its last holder released it");
-                }
+            byte[] array = bytes.array();
+            // Comparing the array with itself, shifted by one, is much faster than a loop.
+            int last = array.length - 1;
+            if (last >= 0 && (array[0] != POISON || !Arrays.equals(array, 0, last, array, 1, last + 1))) {
+                throw new IllegalStateException("a slab was written to after its last holder released it");
             }
         }
         freed.clear();
@@ -47,7 +49,7 @@ public final class SlabLedger {
 
     private void free(ByteBuffer bytes) {
         released++;
-        java.util.Arrays.fill(bytes.array(), POISON);
+        Arrays.fill(bytes.array(), POISON);
         if (freed.size() >= KEPT) {
             inspect();
         }

@@ -1,6 +1,5 @@
 package org.consort.testkit.sim;
 
-import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -15,10 +14,14 @@ public final class VirtualClock {
     /** One millisecond, in nanoseconds. */
     public static final long MILLI = 1_000_000;
 
-    private record Due(long atNanos, long order, Runnable task) {}
+    private record Due(long atNanos, long order, Runnable task) implements Comparable<Due> {
+        @Override
+        public int compareTo(Due other) {
+            return atNanos == other.atNanos ? Long.compare(order, other.order) : Long.compare(atNanos, other.atNanos);
+        }
+    }
 
-    private final PriorityQueue<Due> queue =
-            new PriorityQueue<>(Comparator.comparingLong(Due::atNanos).thenComparingLong(Due::order));
+    private final PriorityQueue<Due> queue = new PriorityQueue<>();
     private final long limit;
     private long nowNanos;
     private long made;
