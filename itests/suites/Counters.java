@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import org.consort.Group;
 import org.consort.NotExecutedException;
 import org.consort.control.Change;
@@ -111,6 +112,7 @@ public final class Counters implements BundleActivator {
             // These two plant the faults that the suite must catch.
             case "leak" -> leaked.add(new byte[Integer.parseInt(request[1])]);
             case "lose" -> losesWrite = true;
+            case "fill" -> fillHistory(group(request[1]).get(Database.class));
             case "create" -> create(group(request[1]));
             default -> {
                 int delta = Integer.parseInt(request[3]);
@@ -139,6 +141,16 @@ public final class Counters implements BundleActivator {
         await(agreement.open());
         agreement.propose(Map.of("slot-0", 0L));
         await(agreement.freeze());
+    }
+
+    /** The database keeps its last 65,536 writes. The clients would take an hour for that many, which would look like a leak. */
+    private static void fillHistory(Database database) throws Exception {
+        Transaction.Builder writes = Transaction.builder();
+        IntStream.range(0, 100).forEach(key -> writes.add("counts", Key.of("filler-" + key), 1));
+        Transaction hundred = writes.build();
+        for (int i = 0; i < 656; i++) {
+            await(database.submit(hundred));
+        }
     }
 
     /** Only a read returns the count. */
