@@ -1,5 +1,6 @@
 package org.consort.simulation;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -51,17 +52,12 @@ class FullLinkTest {
         "ring,   3, 3,   20, 1000000, ATOMIC,      20, 0.8,  2000",
         "ring,   5, 1,  100,   32000, ATOMIC,       5, 0.85,  100",
         "ring,   5, 1,   20,   32000, ATOMIC,       5, 0.85,  300",
-        "ring,   5, 5,   20,   32000, ATOMIC,      10, 0.85,  700",
         "quorum, 3, 3,   20,   32000, ATOMIC,      60, 0.9,   400",
         "quorum, 3, 3,  100,   32000, ATOMIC,       5, 0.9,   100",
         "quorum, 3, 3, 1000,   32000, ATOMIC,       1, 0.9,   100",
         "quorum, 3, 2,   50,    8000, RELIABLE,     5, 0.9,   150",
         "quorum, 3, 3,   20, 1000000, ATOMIC,      20, 0.8,  2500",
-        "quorum, 5, 5,   20,   32000, ATOMIC,      10, 0.9,  2000",
-        "quorum, 5, 5,   20,  128000, ATOMIC,      10, 0.9,  2000",
-        "quorum, 7, 7,   20,   32000, ATOMIC,      10, 0.9,  2500",
-        "quorum, 3, 3,   20,   32768, RELIABLE,    10, 0.9,   500",
-        "ring,   7, 7,   20,  128000, ATOMIC,      10, 0.8,  1200"
+        "quorum, 3, 3,   20,   32768, RELIABLE,    10, 0.9,   500"
     })
     void load_alone_costs_no_lock_no_leader_and_no_member(
             String protocol,
@@ -95,6 +91,20 @@ class FullLinkTest {
                     user.longestSilenceMillis <= CONFIRMATION_MILLIS && user.medianWriteMillis() <= writeMillis, seen);
         }
         sending.forEach(user -> assertTrue(user.sentBytes >= rate * seconds / senders / 2, seen));
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @CsvSource({
+        "ring,   5, 5,   20,   32000, ATOMIC,      10, 0.85,  700",
+        "quorum, 5, 5,   20,   32000, ATOMIC,      10, 0.9,  2000",
+        "quorum, 5, 5,   20,  128000, ATOMIC,      10, 0.9,  2000",
+        "quorum, 7, 7,   20,   32000, ATOMIC,      10, 0.9,  2500",
+        "ring,   7, 7,   20,  128000, ATOMIC,      10, 0.8,  1200"
+    })
+    void nor_does_it_when_five_or_seven_members_send(
+            String protocol, int members, int senders, int mbits, int size, Delivery level, int seconds, double share, long writeMillis) {
+        load_alone_costs_no_lock_no_leader_and_no_member(protocol, members, senders, mbits, size, level, seconds, share, writeMillis);
     }
 
     @ParameterizedTest

@@ -38,6 +38,7 @@ class LitmusTest {
     }
 
     @Test
+    @Tag("full")
     void a_memory_that_is_wrong_shows_what_is_forbidden() {
         for (MemoryFlaw flaw :
                 List.of(MemoryFlaw.READS_WHAT_IT_HAS, MemoryFlaw.SWAPS_ENTRIES, MemoryFlaw.TEARS_ENTRIES)) {

@@ -1,5 +1,6 @@
 package org.consort.ratis;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -101,6 +102,7 @@ class RefusalTest {
     }
 
     @Test
+    @Tag("full")
     void a_change_that_is_forced_onto_an_unwritable_directory_is_undone_and_keeps_a_large_state() throws Exception {
         Files.createFile(folder.resolve("b"));
         Group b = node("b", ratis).join(GROUP, new DatabaseFactory());
