@@ -789,6 +789,7 @@ Consort-Holds: node
           <java>
             <palantirJavaFormat>
               <version>2.103.0</version>
+              <formatJavadoc>true</formatJavadoc>
             </palantirJavaFormat>
             <removeUnusedImports/>
           </java>

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link OutcomeUnknownException}: it may have been executed.
  * </ul>
  *
- * <p>Futures complete exceptionally with it, so it is the cause of what {@link CompletableFuture#join} and {@link CompletableFuture#get}
- * throw. Methods that return no future throw it directly. {@link Outcome#of} turns it into a value.
+ * <p>Futures complete exceptionally with it, so it is the cause of what {@link CompletableFuture#join} and
+ * {@link CompletableFuture#get} throw. Methods that return no future throw it directly. {@link Outcome#of} turns it
+ * into a value.
  */
 public abstract sealed class ConsortException extends RuntimeException
         permits NotExecutedException, OutcomeUnknownException, RejectedException {

@@ -3,7 +3,10 @@ package org.consort;
 import java.nio.ByteBuffer;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** A message or request that a member has sent through a {@link Messenger}. Any thread may use it, also after the receiver has returned. */
+/**
+ * A message or request that a member has sent through a {@link Messenger}. Any thread may use it, also after the
+ * receiver has returned.
+ */
 @ProviderType
 public interface DirectMessage {
 
@@ -16,15 +19,18 @@ public interface DirectMessage {
     /** The member that sent it. */
     MemberId sender();
 
-    /** The bytes. They belong to the receiver, which may keep and change them. Each call returns a buffer with its own position. */
+    /**
+     * The bytes. They belong to the receiver, which may keep and change them. Each call returns a buffer with its own
+     * position.
+     */
     ByteBuffer payload();
 
     /** Whether the sender waits for a {@link #reply}. */
     boolean isRequest();
 
     /**
-     * Answers the request. Does nothing if this is not a request, or if the sender has left the view. If the reply is larger than
-     * {@code message.limit.bytes}, the sender gets an {@link OutcomeUnknownException}.
+     * Answers the request. Does nothing if this is not a request, or if the sender has left the view. If the reply is
+     * larger than {@code message.limit.bytes}, the sender gets an {@link OutcomeUnknownException}.
      *
      * @param payload copied before the call returns; its position is not changed
      * @throws IllegalStateException if the request was answered already
@@ -32,8 +38,8 @@ public interface DirectMessage {
     void reply(ByteBuffer payload);
 
     /**
-     * Tells the sender that the message has had no effect. A message that is not a request can only be rejected by the receiver itself, before it
-     * returns.
+     * Tells the sender that the message has had no effect. A message that is not a request can only be rejected by the
+     * receiver itself, before it returns.
      *
      * @param why the detail of the sender's {@link RejectedException}; only the first 1,000 characters are sent
      * @throws IllegalStateException if the message was answered already

@@ -14,17 +14,18 @@ import java.util.function.Consumer;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A named set of members that share one log. Every member delivers the same entries in the same order, and views are entries of that order,
- * too. Members can also send each other {@linkplain Messenger direct messages}.
+ * A named set of members that share one log. Every member delivers the same entries in the same order, and views are
+ * entries of that order, too. Members can also send each other {@linkplain Messenger direct messages}.
  *
- * <p>All methods may be called from any thread, and none blocks unless it says so. Futures of a group and of its models complete on the
- * group's callback thread, which also calls the listeners; a future that fails may be complete when the call returns. Never wait for such a
- * future in a callback, or in a function that is chained to another such future: the future would have to complete on the thread that is
- * waiting. {@code join} and {@code get} throw {@link IllegalStateException} there. Chain on the future instead, or wait on another thread.
+ * <p>All methods may be called from any thread, and none blocks unless it says so. Futures of a group and of its models
+ * complete on the group's callback thread, which also calls the listeners; a future that fails may be complete when the
+ * call returns. Never wait for such a future in a callback, or in a function that is chained to another such future:
+ * the future would have to complete on the thread that is waiting. {@code join} and {@code get} throw
+ * {@link IllegalStateException} there. Chain on the future instead, or wait on another thread.
  *
- * <p>A future completes with the result, or exceptionally with a {@link ConsortException} that says whether the request was executed.
- * {@link Outcome#of} turns both into a value. Until the node has joined, requests fail with {@link Outcome.Reason#NOT_A_MEMBER}: wait for
- * {@link #joined} first.
+ * <p>A future completes with the result, or exceptionally with a {@link ConsortException} that says whether the request
+ * was executed. {@link Outcome#of} turns both into a value. Until the node has joined, requests fail with
+ * {@link Outcome.Reason#NOT_A_MEMBER}: wait for {@link #joined} first.
  */
 @ProviderType
 public interface Group extends Messenger {
@@ -36,11 +37,14 @@ public interface Group extends Messenger {
         /** In the view; submissions are ordered. */
         ACTIVE,
         /**
-         * In the view, but too few members can be reached to order anything, or a part of the stack is being replaced. Submissions are
-         * queued, and fail with {@code BUSY} when the queue is full.
+         * In the view, but too few members can be reached to order anything, or a part of the stack is being replaced.
+         * Submissions are queued, and fail with {@code BUSY} when the queue is full.
          */
         BLOCKED,
-        /** Out of the group, because it left or because of an error; {@link Group#stateDetail()} says which. This state is final. */
+        /**
+         * Out of the group, because it left or because of an error; {@link Group#stateDetail()} says which. This state
+         * is final.
+         */
         LEFT
     }
 
@@ -67,7 +71,10 @@ public interface Group extends Messenger {
             TRANSFER_FAILING,
             /** A model refuses requests at this node, because its bundle is being replaced. */
             MODEL_MISSING,
-            /** A callback blocks at this node, or submissions wait for the callbacks of some member. The message names it. */
+            /**
+             * A callback blocks at this node, or submissions wait for the callbacks of some member. The message names
+             * it.
+             */
             SLOW_CALLBACKS,
             /** Writes are slowed down until a joiner has caught up, or a snapshot is written. */
             WRITES_THROTTLED,
@@ -84,13 +91,15 @@ public interface Group extends Messenger {
      * What a node knows of its group. It may be out of date, so use it for monitoring, and not to decide who may act.
      *
      * @param view the last one that was installed here
-     * @param leader the member that decides the order; empty during an election, and unless this node is {@link State#ACTIVE}
-     * @param voters those of a durable group, running or not. Empty for a group in memory, and until this node knows them
+     * @param leader the member that decides the order; empty during an election, and unless this node is
+     *     {@link State#ACTIVE}
+     * @param voters those of a durable group, running or not. Empty for a group in memory, and until this node knows
+     *     them
      * @param versions sorted by module; empty until this node has joined
      * @param conditions the most urgent one first; empty if all is well
      * @param hasLastCopy whether the group's state is in memory, and no other node in reach has it
-     * @param rescueFiles backups in this node's data directory with state that the node has given up, and that the group may lack. Sorted by name. A
-     *     file is listed until an operator removes it, also after a restart
+     * @param rescueFiles backups in this node's data directory with state that the node has given up, and that the
+     *     group may lack. Sorted by name. A file is listed until an operator removes it, also after a restart
      * @param suspicionTimeout this node's {@code suspicion.timeout.ms}
      * @param threadSilence how long ago the group's thread last did its periodic work
      */
@@ -139,7 +148,10 @@ public interface Group extends Messenger {
             return state == State.ACTIVE && conditions.isEmpty();
         }
 
-        /** How many more machines may fail at once, whichever they are, before the group blocks. 0 unless this node is active. */
+        /**
+         * How many more machines may fail at once, whichever they are, before the group blocks. 0 unless this node is
+         * active.
+         */
         public int failureTolerance() {
             return state != State.ACTIVE
                     ? 0
@@ -156,10 +168,16 @@ public interface Group extends Messenger {
     /** The state of this node in the group. */
     State state();
 
-    /** The state of this node with its leader, voters and conditions. Programs should use this, and not parse {@link #stateDetail} or {@link #statistics}. */
+    /**
+     * The state of this node with its leader, voters and conditions. Programs should use this, and not parse
+     * {@link #stateDetail} or {@link #statistics}.
+     */
     Status status();
 
-    /** Why this node is in its state, as a message for operators: what happened, why, and what to do. Empty if there is nothing to report. */
+    /**
+     * Why this node is in its state, as a message for operators: what happened, why, and what to do. Empty if there is
+     * nothing to report.
+     */
     String stateDetail();
 
     /**
@@ -172,7 +190,10 @@ public interface Group extends Messenger {
     /** The epoch that this node is in. */
     long epoch();
 
-    /** Completes when this node is in the group's view for the first time, or with {@link NotExecutedException} if it leaves first. */
+    /**
+     * Completes when this node is in the group's view for the first time, or with {@link NotExecutedException} if it
+     * leaves first.
+     */
     CompletableFuture<View> joined();
 
     /**
@@ -180,9 +201,10 @@ public interface Group extends Messenger {
      *
      * @param payload copied before the call returns; its position and limit are not changed
      * @param level the delivery guarantee
-     * @return the position in the log, once the message is certain to be delivered at every member of this and of all later views. A message of
-     *     level {@link Delivery#BEST_EFFORT} or {@link Delivery#RELIABLE} is not an entry of the log: its receipt has the index of the entry before
-     *     it. Fails with {@link NotExecutedException} or {@link OutcomeUnknownException}
+     * @return the position in the log, once the message is certain to be delivered at every member of this and of all
+     *     later views. A message of level {@link Delivery#BEST_EFFORT} or {@link Delivery#RELIABLE} is not an entry of
+     *     the log: its receipt has the index of the entry before it. Fails with {@link NotExecutedException} or
+     *     {@link OutcomeUnknownException}
      */
     CompletableFuture<Receipt> submit(ByteBuffer payload, Delivery level);
 
@@ -192,13 +214,13 @@ public interface Group extends Messenger {
     }
 
     /**
-     * Submits a message at level {@link Delivery#ATOMIC} with an id for deduplication. Messages with the same id are delivered once, no
-     * matter how often or where they are submitted. The first one in the log is delivered, and all others are acknowledged with its
-     * receipt. It is therefore safe to submit a message again after {@link OutcomeUnknownException}, even at another member. The group
-     * remembers at least the last 131,072 ids.
+     * Submits a message at level {@link Delivery#ATOMIC} with an id for deduplication. Messages with the same id are
+     * delivered once, no matter how often or where they are submitted. The first one in the log is delivered, and all
+     * others are acknowledged with its receipt. It is therefore safe to submit a message again after
+     * {@link OutcomeUnknownException}, even at another member. The group remembers at least the last 131,072 ids.
      *
-     * @param payload copied before the call returns; its position and limit are not changed. It is not compared: messages with the same id
-     *     count as the same message
+     * @param payload copied before the call returns; its position and limit are not changed. It is not compared:
+     *     messages with the same id count as the same message
      * @param id 1 to 64 characters of {@code [A-Za-z0-9._-]}
      * @return see {@link #submit(ByteBuffer, Delivery)}
      * @throws IllegalArgumentException if the id is invalid
@@ -206,8 +228,9 @@ public interface Group extends Messenger {
     CompletableFuture<Receipt> submit(ByteBuffer payload, String id);
 
     /**
-     * Returns the messenger for the direct messages of a subject. Each subject has its own receiver, so independent parts of an application can
-     * share a group. There is nothing to create or to close. Names that begin with {@code consort.} are reserved.
+     * Returns the messenger for the direct messages of a subject. Each subject has its own receiver, so independent
+     * parts of an application can share a group. There is nothing to create or to close. Names that begin with
+     * {@code consort.} are reserved.
      *
      * @param name 1 to 64 characters of {@code [A-Za-z0-9._-]}
      * @throws IllegalArgumentException if the name is invalid
@@ -241,52 +264,60 @@ public interface Group extends Messenger {
     }
 
     /**
-     * Waits until reads of this member's state are linearizable. Completes when this member has delivered everything that the group had
-     * acknowledged at any member before this call. This adds no entry to the log if the protocol supports it. Concurrent reads share the
-     * cost of one.
+     * Waits until reads of this member's state are linearizable. Completes when this member has delivered everything
+     * that the group had acknowledged at any member before this call. This adds no entry to the log if the protocol
+     * supports it. Concurrent reads share the cost of one.
      *
-     * @return the receipt of the last entry delivered here, after the messages up to that point. Fails with a {@link NotExecutedException}:
-     *     {@link Outcome.Reason#BUSY} if too many reads wait, {@link Outcome.Reason#BLOCKED} if the group did not answer within
-     *     {@code read.timeout.ms}, or {@link Outcome.Reason#NOT_A_MEMBER} if this node is not in the group, or leaves it before the answer.
-     *     A read has no effect, so it is always safe to try again
+     * @return the receipt of the last entry delivered here, after the messages up to that point. Fails with a
+     *     {@link NotExecutedException}: {@link Outcome.Reason#BUSY} if too many reads wait,
+     *     {@link Outcome.Reason#BLOCKED} if the group did not answer within {@code read.timeout.ms}, or
+     *     {@link Outcome.Reason#NOT_A_MEMBER} if this node is not in the group, or leaves it before the answer. A read
+     *     has no effect, so it is always safe to try again
      */
     CompletableFuture<Receipt> readPoint();
 
     /**
-     * How long ago this incarnation asked for the last {@linkplain #readPoint read point} that the group has confirmed; empty if there is none. It was
-     * a member then, or later, so this can be the basis of a lease. Unlike the future of a read point, it does not wait for the callback thread.
+     * How long ago this incarnation asked for the last {@linkplain #readPoint read point} that the group has confirmed;
+     * empty if there is none. It was a member then, or later, so this can be the basis of a lease. Unlike the future of
+     * a read point, it does not wait for the callback thread.
      */
     Optional<Duration> sinceConfirmed();
 
     /**
-     * Writes a backup of all models, for {@code consort restore}. It contains everything that the group had acknowledged before this call. The
-     * group continues meanwhile. The backup is not encrypted, so give it only to operators.
+     * Writes a backup of all models, for {@code consort restore}. It contains everything that the group had
+     * acknowledged before this call. The group continues meanwhile. The backup is not encrypted, so give it only to
+     * operators.
      *
      * @param out written and flushed on a worker thread, and not closed. It may block
-     * @return the position of the last entry in the backup. Fails like {@link #readPoint}; with {@link Outcome.Reason#BUSY} if this member is
-     *     writing another backup, or lacks a part of the state; and with {@link Outcome.Reason#REFUSED} if the stream fails
+     * @return the position of the last entry in the backup. Fails like {@link #readPoint}; with
+     *     {@link Outcome.Reason#BUSY} if this member is writing another backup, or lacks a part of the state; and with
+     *     {@link Outcome.Reason#REFUSED} if the stream fails
      */
     CompletableFuture<Receipt> backup(OutputStream out);
 
     /**
-     * Writes a backup of some parts of one model, for a reader who may not see the rest. After a restore, everything else is empty.
+     * Writes a backup of some parts of one model, for a reader who may not see the rest. After a restore, everything
+     * else is empty.
      *
-     * @param parts for the model {@code database}, each is a table's name or {@code TABLE/KEY}. Parts that don't exist are left out, as are locks
-     * @return as for {@link #backup(OutputStream)}. Also fails with {@link Outcome.Reason#REFUSED} if there is no such model, or it has no parts
+     * @param parts for the model {@code database}, each is a table's name or {@code TABLE/KEY}. Parts that don't exist
+     *     are left out, as are locks
+     * @return as for {@link #backup(OutputStream)}. Also fails with {@link Outcome.Reason#REFUSED} if there is no such
+     *     model, or it has no parts
      */
     CompletableFuture<Receipt> backup(OutputStream out, String model, Set<String> parts);
 
     /**
-     * Registers a listener until the registration is closed. The listener first receives the current view and the last reported state.
-     * After that the listener gets every event. It may get one view twice.
+     * Registers a listener until the registration is closed. The listener first receives the current view and the last
+     * reported state. After that the listener gets every event. It may get one view twice.
      */
     Registration listen(GroupListener listener);
 
     /**
-     * Returns the API of the model of this type in this group, for example {@code org.consort.control.Control}. Returns the same object
-     * every time, starting when {@link Node#join} returns. It remains valid when this node is excluded and rejoins. Anything that is
-     * registered with it before this node is in the group takes effect from the first entry of the log. While this node is not in the
-     * group's view, requests fail with {@link Outcome.Reason#NOT_A_MEMBER}.
+     * Returns the API of the model of this type in this group, for example {@code org.consort.control.Control}. Returns
+     * the same object every time, starting when {@link Node#join} returns. It remains valid when this node is excluded
+     * and rejoins. Anything that is registered with it before this node is in the group takes effect from the first
+     * entry of the log. While this node is not in the group's view, requests fail with
+     * {@link Outcome.Reason#NOT_A_MEMBER}.
      *
      * @throws IllegalArgumentException if this node does not have this model; the message lists the group's models
      */
@@ -296,52 +327,59 @@ public interface Group extends Messenger {
     ProtocolStack stack();
 
     /**
-     * Changes the stack of the running group: to another protocol, other settings of the same protocol, or another transport. Every member must
-     * support the new stack, and over a new transport all members must be connected before anything changes. Otherwise nothing changes at any member.
-     * Submissions that were not ordered before the change are ordered once in the new epoch, and each sender's submissions stay in order. A change
-     * to durable storage completes when a majority of the voters has the state on disk.
+     * Changes the stack of the running group: to another protocol, other settings of the same protocol, or another
+     * transport. Every member must support the new stack, and over a new transport all members must be connected before
+     * anything changes. Otherwise nothing changes at any member. Submissions that were not ordered before the change
+     * are ordered once in the new epoch, and each sender's submissions stay in order. A change to durable storage
+     * completes when a majority of the voters has the state on disk.
      *
-     * @return fails with {@link NotExecutedException} if nothing has changed, for example because a member can't run the stack, and with
-     *     {@link OutcomeUnknownException} if this node left the view before it knew the outcome
+     * @return fails with {@link NotExecutedException} if nothing has changed, for example because a member can't run
+     *     the stack, and with {@link OutcomeUnknownException} if this node left the view before it knew the outcome
      */
     CompletableFuture<StackChangeResult> changeStack(ProtocolStack stack);
 
     /**
-     * Forces the group to continue with a stack when its protocol can no longer order messages, because too many members have crashed or
-     * can't be reached. The reachable member with the most complete log ends the epoch, and continues in a new epoch on a new
-     * {@linkplain View#line line}. The new line wins if it ever meets the old one. All other members save their state
-     * in rescue files and rejoin, even those that return later. <b>Entries that only unreachable members had are lost, even if
-     * they were acknowledged.</b> An operator must therefore make this decision, and it is logged.
+     * Forces the group to continue with a stack when its protocol can no longer order messages, because too many
+     * members have crashed or can't be reached. The reachable member with the most complete log ends the epoch, and
+     * continues in a new epoch on a new {@linkplain View#line line}. The new line wins if it ever meets the old one.
+     * All other members save their state in rescue files and rejoin, even those that return later. <b>Entries that only
+     * unreachable members had are lost, even if they were acknowledged.</b> An operator must therefore make this
+     * decision, and it is logged.
      *
-     * <p>For a durable group, the new line is a new group ID, and no log joins or yields to it. The other reachable nodes leave. They and the
-     * missing ones join when an operator has moved their logs away.
+     * <p>For a durable group, the new line is a new group ID, and no log joins or yields to it. The other reachable
+     * nodes leave. They and the missing ones join when an operator has moved their logs away.
      *
-     * <p>Nothing changes if a reachable member can't run the stack. The same applies if the protocol still orders submissions at a
-     * reachable member, unless {@code force} allows that.
+     * <p>Nothing changes if a reachable member can't run the stack. The same applies if the protocol still orders
+     * submissions at a reachable member, unless {@code force} allows that.
      *
-     * @return completes if the group continues, and a durable one has its new log on disk; fails as {@link #changeStack(ProtocolStack)} does
+     * @return completes if the group continues, and a durable one has its new log on disk; fails as
+     *     {@link #changeStack(ProtocolStack)} does
      */
     CompletableFuture<StackChangeResult> changeStack(ProtocolStack stack, Force force);
 
     /**
-     * Changes the voters of a durable group in one step. Stops and failures never change them. A member without a vote is a <em>learner</em>: it has
-     * the whole state and serves requests, but no write waits for its disk. To give a voter's vote to its new disk, name it in both sets.
+     * Changes the voters of a durable group in one step. Stops and failures never change them. A member without a vote
+     * is a <em>learner</em>: it has the whole state and serves requests, but no write waits for its disk. To give a
+     * voter's vote to its new disk, name it in both sets.
      *
      * @param remove names of voters, running or not. One that runs becomes a learner
      * @param add names of members
-     * @return the voters, once the change is committed. Fails with {@link NotExecutedException} if the group is not durable, a name is unknown,
-     *     this node is no {@linkplain #isOperator operator}, or no majority of the old or the new voters is reachable. Fails with
-     *     {@link OutcomeUnknownException} if the change is not committed within five suspicion timeouts, or another change comes first
+     * @return the voters, once the change is committed. Fails with {@link NotExecutedException} if the group is not
+     *     durable, a name is unknown, this node is no {@linkplain #isOperator operator}, or no majority of the old or
+     *     the new voters is reachable. Fails with {@link OutcomeUnknownException} if the change is not committed within
+     *     five suspicion timeouts, or another change comes first
      */
     CompletableFuture<List<VoterId>> changeVoters(Set<String> remove, Set<String> add);
 
     /**
-     * Completes a rolling upgrade: raises the version level of each module to the installed version, which enables its new operations.
-     * Models that were installed after the group was founded are added to it, and start empty.
-     * <b>This can't be undone.</b> Nodes with an older version can then neither join the group nor read its logs. It is safe to repeat the call.
+     * Completes a rolling upgrade: raises the version level of each module to the installed version, which enables its
+     * new operations. Models that were installed after the group was founded are added to it, and start empty. <b>This
+     * can't be undone.</b> Nodes with an older version can then neither join the group nor read its logs. It is safe to
+     * repeat the call.
      *
-     * @return the levels. Fails with {@link NotExecutedException} if the members run different versions or models, a voter is missing, the view changes
-     *     meanwhile, or this node is no {@linkplain #isOperator operator}; otherwise like {@link #submit(ByteBuffer)}
+     * @return the levels. Fails with {@link NotExecutedException} if the members run different versions or models, a
+     *     voter is missing, the view changes meanwhile, or this node is no {@linkplain #isOperator operator}; otherwise
+     *     like {@link #submit(ByteBuffer)}
      */
     CompletableFuture<List<VersionLevel>> raiseVersionLevels();
 
@@ -349,19 +387,24 @@ public interface Group extends Messenger {
     Map<String, String> statistics();
 
     /**
-     * Whether this node had evidence that a recent member of this name had crashed, when the member left the view. False if it was only silent, and so
-     * may still be running; also if it has left gracefully, or if this node has not seen it go.
+     * Whether this node had evidence that a recent member of this name had crashed, when the member left the view.
+     * False if it was only silent, and so may still be running; also if it has left gracefully, or if this node has not
+     * seen it go.
      */
     default boolean hasCrashed(String formerMember) {
         return "died".equals(statistics().get("member." + formerMember + ".left"));
     }
 
-    /** Whether this node's setting {@code security.operators} allows the member of this name to change the stack, and to have code run here. */
+    /**
+     * Whether this node's setting {@code security.operators} allows the member of this name to change the stack, and to
+     * have code run here.
+     */
     boolean isOperator(String member);
 
     /**
-     * Makes a graceful {@link #leave} wait until the registration is closed, but no longer than {@code leave.grace.ms}. Use it for work that must end
-     * before another member takes over. The group works as usual meanwhile. A crash or an exclusion does not wait.
+     * Makes a graceful {@link #leave} wait until the registration is closed, but no longer than {@code leave.grace.ms}.
+     * Use it for work that must end before another member takes over. The group works as usual meanwhile. A crash or an
+     * exclusion does not wait.
      *
      * @param onLeave called once, with the time limit, on the thread that calls {@code leave}. It must not block
      * @throws NotExecutedException if {@code leave} has been called already
@@ -369,8 +412,8 @@ public interface Group extends Messenger {
     Registration delayLeave(Consumer<Duration> onLeave);
 
     /**
-     * Leaves the group gracefully. First, leaders' tasks end and holders release their locks; see {@link #delayLeave}. Then the members agree on a
-     * view without this node. Completes when the node has left.
+     * Leaves the group gracefully. First, leaders' tasks end and holders release their locks; see {@link #delayLeave}.
+     * Then the members agree on a view without this node. Completes when the node has left.
      */
     CompletableFuture<Void> leave();
 }

@@ -1,27 +1,29 @@
 package org.consort;
 
 /**
- * Receives the events of a group. The group's callback thread, named {@code consort-GROUP-callbacks}, makes all calls, one at a
- * time, in log order. The group borrows that thread from a pool while it has callbacks. So each call sees the effects of the earlier ones, but
- * must not rely on their thread-local variables.
+ * Receives the events of a group. The group's callback thread, named {@code consort-GROUP-callbacks}, makes all calls,
+ * one at a time, in log order. The group borrows that thread from a pool while it has callbacks. So each call sees the
+ * effects of the earlier ones, but must not rely on their thread-local variables.
  *
  * <p>A slow listener delays later callbacks, but never heartbeats or views. When too many callbacks are queued,
- * submissions fail with {@code BUSY} until the listener has caught up. If a listener makes no progress at all, its node leaves the
- * group. A listener must not wait for a future of the group or its models; see {@link Group}.
+ * submissions fail with {@code BUSY} until the listener has caught up. If a listener makes no progress at all, its node
+ * leaves the group. A listener must not wait for a future of the group or its models; see {@link Group}.
  */
 public interface GroupListener {
 
     /**
-     * Whether this listener wants messages. Must always return the same value; it is called when the listener is registered. If no listener
-     * wants messages, the group does not copy them. A listener that only needs views and stacks should therefore return false.
+     * Whether this listener wants messages. Must always return the same value; it is called when the listener is
+     * registered. If no listener wants messages, the group does not copy them. A listener that only needs views and
+     * stacks should therefore return false.
      */
     default boolean wantsMessages() {
         return true;
     }
 
     /**
-     * A message was delivered. A node that receives the group's state when it joins or rejoins does not get the messages that were ordered before
-     * that state. If you need every message, keep the data in a model such as the database: it is part of that state.
+     * A message was delivered. A node that receives the group's state when it joins or rejoins does not get the
+     * messages that were ordered before that state. If you need every message, keep the data in a model such as the
+     * database: it is part of that state.
      */
     default void onMessage(Message message) {}
 
@@ -29,27 +31,32 @@ public interface GroupListener {
     default void onView(View view) {}
 
     /**
-     * The state of this node in the group has changed, or its description has. For example, an active member reports a failing disk here.
+     * The state of this node in the group has changed, or its description has. For example, an active member reports a
+     * failing disk here.
      *
      * @param why see {@link Group#stateDetail}
      */
     default void onState(Group.State state, String why) {}
 
-    /** The log continues in a new epoch with another stack. This happens at the same position of the log at every member. */
+    /**
+     * The log continues in a new epoch with another stack. This happens at the same position of the log at every
+     * member.
+     */
     default void onStack(ProtocolStack stack, long epoch) {}
 
     /**
-     * This node has started or stopped suspecting a member. A member is suspected when it is silent or makes no progress. The suspicion may
-     * be wrong, and other members may not share it. Only the next view is authoritative. Called soon after the event, at no defined
-     * position of the log.
+     * This node has started or stopped suspecting a member. A member is suspected when it is silent or makes no
+     * progress. The suspicion may be wrong, and other members may not share it. Only the next view is authoritative.
+     * Called soon after the event, at no defined position of the log.
      *
      * @param why the reason, as a message for operators
      */
     default void onSuspicion(MemberId member, boolean suspected, String why) {}
 
     /**
-     * This node has given up state that the group may lack, for example because it was on the losing side of a partition. The state is on disk, in a rescue
-     * file. That is a {@linkplain Group#backup backup} of all models; it has no messages that only listeners received.
+     * This node has given up state that the group may lack, for example because it was on the losing side of a
+     * partition. The state is on disk, in a rescue file. That is a {@linkplain Group#backup backup} of all models; it
+     * has no messages that only listeners received.
      *
      * @param file the rescue file
      * @param index the last entry that it includes

@@ -5,14 +5,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The configuration of a node for one group. Settings that are missing have the defaults in {@code docs/reference/configuration.md}.
+ * The configuration of a node for one group. Settings that are missing have the defaults in
+ * {@code docs/reference/configuration.md}.
  *
  * @param name the group's name
  * @param protocol type of the protocol that a founder starts with; a joiner adopts the group's
  * @param transport name of the transport that a founder starts with; a joiner adopts the group's
- * @param seeds addresses where the node looks for the group, in the transport's format; its own address may be among them. An address on a
- *     different transport is prefixed with that transport's name, as in {@code main@127.0.0.1:7800}
- * @param settings host settings by their own names, and protocol settings as {@code PROTOCOL.name}, for example {@code ring.resilience}
+ * @param seeds addresses where the node looks for the group, in the transport's format; its own address may be among
+ *     them. An address on a different transport is prefixed with that transport's name, as in
+ *     {@code main@127.0.0.1:7800}
+ * @param settings host settings by their own names, and protocol settings as {@code PROTOCOL.name}, for example
+ *     {@code ring.resilience}
  */
 public record GroupSettings(
         String name, String protocol, String transport, List<String> seeds, Map<String, String> settings) {

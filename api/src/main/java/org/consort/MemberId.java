@@ -3,10 +3,11 @@ package org.consort;
 import java.util.Objects;
 
 /**
- * Identifies one incarnation of a member: the stable name of its node, and a number that the process chose when it started.
+ * Identifies one incarnation of a member: the stable name of its node, and a number that the process chose when it
+ * started.
  *
- * <p>A restarted process has the same name and a greater incarnation. Messages of the old process are therefore never mistaken for messages
- * of the new one.
+ * <p>A restarted process has the same name and a greater incarnation. Messages of the old process are therefore never
+ * mistaken for messages of the new one.
  *
  * @param name stable name of the node, 1 to 64 characters of {@code [A-Za-z0-9._-]}
  * @param incarnation grows with each start of the node

@@ -10,26 +10,28 @@ import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Sends messages and requests directly to members of a group. They bypass the log, so they also work while the group is
- * {@linkplain Group.State#BLOCKED blocked}. A {@link Group} is the messenger of its default subject, and {@link Group#subject} returns others.
+ * {@linkplain Group.State#BLOCKED blocked}. A {@link Group} is the messenger of its default subject, and
+ * {@link Group#subject} returns others.
  *
  * <pre>{@code
  * group.registerReceiver(request -> request.reply(UTF_8.encode("pong")));
  * ByteBuffer reply = group.to(member).ask(UTF_8.encode("ping"), timeout).join();
  * }</pre>
  *
- * <p><b>Order.</b> Messages, requests and replies from one member to another are delivered in the order in which they were sent, across all subjects.
- * Those that were accepted have no gaps and no duplicates, even if a link breaks or the transport changes. They have no defined order relative to the
- * entries of the log. On the callback thread, a message comes after the {@link GroupListener#onView view} that adds its sender, and before the one that
- * removes it.
+ * <p><b>Order.</b> Messages, requests and replies from one member to another are delivered in the order in which they
+ * were sent, across all subjects. Those that were accepted have no gaps and no duplicates, even if a link breaks or the
+ * transport changes. They have no defined order relative to the entries of the log. On the callback thread, a message
+ * comes after the {@link GroupListener#onView view} that adds its sender, and before the one that removes it.
  *
- * <p><b>Flow control.</b> A member accepts more for another member while less than 8 MiB of earlier messages have not completed. Each message counts as 128
- * bytes more than its size. Beyond that, and beyond 65,536 unanswered requests, calls fail with {@link Outcome.Reason#BUSY}: wait for an earlier
- * future, and try again. A reply is dropped if 128 MiB of that member's replies already wait for this node's callback thread. A message or reply
- * has at most {@code message.limit.bytes}, which is 64 MiB by default. The members' memory budget may lower the last two limits.
+ * <p><b>Flow control.</b> A member accepts more for another member while less than 8 MiB of earlier messages have not
+ * completed. Each message counts as 128 bytes more than its size. Beyond that, and beyond 65,536 unanswered requests,
+ * calls fail with {@link Outcome.Reason#BUSY}: wait for an earlier future, and try again. A reply is dropped if 128 MiB
+ * of that member's replies already wait for this node's callback thread. A message or reply has at most
+ * {@code message.limit.bytes}, which is 64 MiB by default. The members' memory budget may lower the last two limits.
  *
- * <p><b>Threads.</b> All methods may be called from any thread, and none blocks. They copy the remaining bytes of a payload before they return, and
- * do not change its position. Receivers run and futures complete on the {@linkplain Group callback thread}, unless the node has the setting
- * {@code direct.inline}.
+ * <p><b>Threads.</b> All methods may be called from any thread, and none blocks. They copy the remaining bytes of a
+ * payload before they return, and do not change its position. Receivers run and futures complete on the
+ * {@linkplain Group callback thread}, unless the node has the setting {@code direct.inline}.
  */
 @ProviderType
 public interface Messenger {
@@ -47,11 +49,12 @@ public interface Messenger {
     }
 
     /**
-     * Passes this subject's messages and requests to a receiver, until the registration is closed. The registration stays in effect when this node
-     * rejoins. Without a receiver, senders get {@link Outcome.Reason#NO_SUCH_TARGET}, so register it before the node has joined if possible.
+     * Passes this subject's messages and requests to a receiver, until the registration is closed. The registration
+     * stays in effect when this node rejoins. Without a receiver, senders get {@link Outcome.Reason#NO_SUCH_TARGET}, so
+     * register it before the node has joined if possible.
      *
-     * @param receiver is called for one message at a time. If it throws, the exception is logged, and the sender gets an
-     *     {@link OutcomeUnknownException}
+     * @param receiver is called for one message at a time. If it throws, the exception is logged, and the sender gets
+     *     an {@link OutcomeUnknownException}
      * @throws IllegalStateException if this subject has a receiver on this node already
      */
     Registration registerReceiver(Consumer<DirectMessage> receiver);
@@ -67,8 +70,8 @@ public interface Messenger {
     /**
      * Asks several members at the same time, as {@link Recipient#ask} does.
      *
-     * @return the reply or the failure of each member, in the order of {@code members}, when all are known. Fails only with
-     *     {@link Outcome.Reason#NOT_A_MEMBER}, if this node is not in the group at the time of the call
+     * @return the reply or the failure of each member, in the order of {@code members}, when all are known. Fails only
+     *     with {@link Outcome.Reason#NOT_A_MEMBER}, if this node is not in the group at the time of the call
      */
     CompletableFuture<Map<MemberId, Outcome<ByteBuffer>>> ask(
             Collection<MemberId> members, ByteBuffer payload, Duration timeout);
@@ -77,8 +80,9 @@ public interface Messenger {
     CompletableFuture<Map<MemberId, Outcome<ByteBuffer>>> askAll(ByteBuffer payload, Duration timeout);
 
     /**
-     * Asks one member of the current view, which may be this node (anycast). It is chosen at random, and suspected members come last. If a member has certainly not executed the
-     * request, for example because it has no receiver, another one is asked. So at most one member executes it.
+     * Asks one member of the current view, which may be this node (anycast). It is chosen at random, and suspected
+     * members come last. If a member has certainly not executed the request, for example because it has no receiver,
+     * another one is asked. So at most one member executes it.
      *
      * @param timeout for all attempts together
      * @return see {@link Recipient#ask}. If no member has executed the request, a {@link NotExecutedException}

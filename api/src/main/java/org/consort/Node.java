@@ -8,7 +8,8 @@ import org.consort.spi.model.ModelFactory;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * One running Consort process. In an OSGi container nodes are created from configuration. In a plain JVM, create one like this:
+ * One running Consort process. In an OSGi container nodes are created from configuration. In a plain JVM, create one
+ * like this:
  *
  * <pre>{@code
  * try (Node node = Node.start(NodeSettings.named("a").with("tcp", "port", "7800"))) {
@@ -25,13 +26,13 @@ public interface Node extends AutoCloseable {
     String name();
 
     /**
-     * Joins a group, which it finds through the seeds. The node founds the group if there are no seeds, or if it is the first of them and
-     * knows that none of the others is in the group. Returns immediately; see {@link Group#joined()}.
+     * Joins a group, which it finds through the seeds. The node founds the group if there are no seeds, or if it is the
+     * first of them and knows that none of the others is in the group. Returns immediately; see {@link Group#joined()}.
      *
-     * @param models the caller's own models for this group, in addition to those that are installed; every member of a group must have the
-     *     same ones
-     * @throws IllegalArgumentException for an unknown or invalid setting of the group, or of its transport, which opens with the first
-     *     group that uses it; names the most similar known setting
+     * @param models the caller's own models for this group, in addition to those that are installed; every member of a
+     *     group must have the same ones
+     * @throws IllegalArgumentException for an unknown or invalid setting of the group, or of its transport, which opens
+     *     with the first group that uses it; names the most similar known setting
      * @throws java.io.UncheckedIOException if the transport can't open its port
      * @throws IllegalStateException if the node has already joined a group of this name
      */
@@ -44,16 +45,16 @@ public interface Node extends AutoCloseable {
     Optional<Group> group(String name);
 
     /**
-     * {@linkplain Group#leave Leaves} all groups gracefully, and then closes transports and threads. By default, that takes at most 11 seconds,
-     * and up to five minutes more while a member that has failed is saving its state. If called from a group's callback,
-     * it returns immediately, and the node closes after the callback.
+     * {@linkplain Group#leave Leaves} all groups gracefully, and then closes transports and threads. By default, that
+     * takes at most 11 seconds, and up to five minutes more while a member that has failed is saving its state. If
+     * called from a group's callback, it returns immediately, and the node closes after the callback.
      */
     @Override
     void close();
 
     /**
-     * Starts a node in a plain JVM, with the modules on the class path. By default, a {@linkplain NodeSettings#shutdownHook(boolean) shutdown hook}
-     * closes it.
+     * Starts a node in a plain JVM, with the modules on the class path. By default, a
+     * {@linkplain NodeSettings#shutdownHook(boolean) shutdown hook} closes it.
      *
      * @throws IllegalStateException if there is no host on the class path
      * @throws IllegalArgumentException if a name is invalid; the settings of transports are checked by {@link #join}

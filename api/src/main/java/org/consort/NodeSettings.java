@@ -11,10 +11,12 @@ import java.util.TreeMap;
  *
  * @param name stable name of the node; must be unique among the nodes that connect to each other
  * @param properties properties that this node announces to its groups; see {@link Member#properties}
- * @param transports the settings of each transport by its name, for example {@code tcp → {port=7800}}. If the name is not a transport type,
- *     the setting {@code type} is required, as in {@code fast → {type=tcp, port=7900}}
- * @param shutdownHook whether {@link Node#start} registers a hook that closes the node when the JVM shuts down, as it does on SIGTERM
- * @param data the directory in which the node keeps its files, in a subdirectory with its name. If empty, the system property {@code consort.data} applies
+ * @param transports the settings of each transport by its name, for example {@code tcp → {port=7800}}. If the name is
+ *     not a transport type, the setting {@code type} is required, as in {@code fast → {type=tcp, port=7900}}
+ * @param shutdownHook whether {@link Node#start} registers a hook that closes the node when the JVM shuts down, as it
+ *     does on SIGTERM
+ * @param data the directory in which the node keeps its files, in a subdirectory with its name. If empty, the system
+ *     property {@code consort.data} applies
  */
 public record NodeSettings(
         String name,
@@ -59,8 +61,8 @@ public record NodeSettings(
     }
 
     /**
-     * Returns a copy with or without the shutdown hook. The JVM runs all hooks at the same time. So turn it off, and close the node yourself, if your
-     * own hook or your framework uses a group during the shutdown.
+     * Returns a copy with or without the shutdown hook. The JVM runs all hooks at the same time. So turn it off, and
+     * close the node yourself, if your own hook or your framework uses a group during the shutdown.
      */
     public NodeSettings shutdownHook(boolean enabled) {
         return new NodeSettings(name, properties, transports, enabled, data);

@@ -4,9 +4,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The request was not executed, and never will be. It is safe to try again; {@link #isRetryable} says whether that can help.
+ * The request was not executed, and never will be. It is safe to try again; {@link #isRetryable} says whether that can
+ * help.
  *
- * <p>With the reason {@link Outcome.Reason#BUSY} it has no stack trace, so that an overloaded node does not spend its time on those.
+ * <p>With the reason {@link Outcome.Reason#BUSY} it has no stack trace, so that an overloaded node does not spend its
+ * time on those.
  */
 public final class NotExecutedException extends ConsortException {
 
@@ -30,7 +32,10 @@ public final class NotExecutedException extends ConsortException {
         return reason;
     }
 
-    /** Whether the same request may succeed after a pause. Nothing succeeds once the group's state is {@link Group.State#LEFT}. */
+    /**
+     * Whether the same request may succeed after a pause. Nothing succeeds once the group's state is
+     * {@link Group.State#LEFT}.
+     */
     public boolean isRetryable() {
         return reason.isRetryable();
     }

@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Outcome<T> {
 
     /**
-     * Returns a future that completes with the outcome of a request, on the same thread as the given future. It completes exceptionally only if the
-     * request ends with an exception that is not a {@link ConsortException}, for example because it was cancelled. Cancelling the returned future, or
-     * letting it time out, does the same to the given one.
+     * Returns a future that completes with the outcome of a request, on the same thread as the given future. It
+     * completes exceptionally only if the request ends with an exception that is not a {@link ConsortException}, for
+     * example because it was cancelled. Cancelling the returned future, or letting it time out, does the same to the
+     * given one.
      */
     @SuppressWarnings("unchecked") // A future of T that is a Source is a Source of T.
     static <T> CompletableFuture<Outcome<T>> of(CompletableFuture<T> request) {
@@ -53,8 +54,9 @@ public sealed interface Outcome<T> {
     /**
      * The request was executed.
      *
-     * @param receipt its position in the log; for a read, the position up to which the state includes the log. It is {@link Receipt#NONE} for stack
-     *     changes, services and jobs, and if {@link #of} was given a future that only depends on the request's
+     * @param receipt its position in the log; for a read, the position up to which the state includes the log. It is
+     *     {@link Receipt#NONE} for stack changes, services and jobs, and if {@link #of} was given a future that only
+     *     depends on the request's
      * @param value the result
      */
     record Done<T>(Receipt receipt, T value) implements Outcome<T> {}
@@ -144,7 +146,10 @@ public sealed interface Outcome<T> {
         BLOCKED,
         /** The payload is larger than the group's limit. */
         TOO_LARGE,
-        /** The node is not in the group yet, or no longer. Try again later, unless the group's state is {@link Group.State#LEFT}. */
+        /**
+         * The node is not in the group yet, or no longer. Try again later, unless the group's state is
+         * {@link Group.State#LEFT}.
+         */
         NOT_A_MEMBER,
         /** The group, the model or the addressed part of it does not exist. */
         NO_SUCH_TARGET,
@@ -190,7 +195,8 @@ public sealed interface Outcome<T> {
     }
 
     /**
-     * <b>For implementers of models only.</b> The same failure with another result type, for a request that depended on this one.
+     * <b>For implementers of models only.</b> The same failure with another result type, for a request that depended on
+     * this one.
      *
      * @throws IllegalStateException if this request was executed
      */

@@ -4,8 +4,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The request may have been executed, or may yet be, but at most once. To find out, read the data that it would have written, once this node is in
- * the group again. It is safe to repeat a request that has a condition or an id.
+ * The request may have been executed, or may yet be, but at most once. To find out, read the data that it would have
+ * written, once this node is in the group again. It is safe to repeat a request that has a condition or an id.
  */
 public final class OutcomeUnknownException extends ConsortException {
 

@@ -5,12 +5,14 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * The protocol and transport that a group runs on, with their settings. It is the same at all members and part of the replicated state, so a joiner
- * adopts it.
+ * The protocol and transport that a group runs on, with their settings. It is the same at all members and part of the
+ * replicated state, so a joiner adopts it.
  *
  * @param protocol type of the protocol that orders the log, for example {@code ring}
- * @param transport name of the transport, which is the same at every node; empty in a proposal that keeps the group's transport
- * @param security the security level of the links, as in the group's setting {@code security}; empty in a proposal that keeps the group's level
+ * @param transport name of the transport, which is the same at every node; empty in a proposal that keeps the group's
+ *     transport
+ * @param security the security level of the links, as in the group's setting {@code security}; empty in a proposal that
+ *     keeps the group's level
  * @param settings the protocol's own settings, without the prefix; missing ones have their defaults
  */
 public record ProtocolStack(String protocol, String transport, String security, Map<String, String> settings) {
@@ -33,7 +35,10 @@ public record ProtocolStack(String protocol, String transport, String security, 
         this(protocol, "", "", settings);
     }
 
-    /** Returns a stack of this protocol with its default settings. It keeps the group's current transport and security level. */
+    /**
+     * Returns a stack of this protocol with its default settings. It keeps the group's current transport and security
+     * level.
+     */
     public static ProtocolStack of(String protocol) {
         return new ProtocolStack(protocol, Map.of());
     }

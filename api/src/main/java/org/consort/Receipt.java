@@ -1,15 +1,19 @@
 package org.consort;
 
 /**
- * The position of an operation in the log. Within one {@linkplain View#line line} of a group, a later operation has a greater receipt. A group
- * that is founded again starts a new log, so store a receipt together with its line. The database's revisions and fencing tokens need none.
+ * The position of an operation in the log. Within one {@linkplain View#line line} of a group, a later operation has a
+ * greater receipt. A group that is founded again starts a new log, so store a receipt together with its line. The
+ * database's revisions and fencing tokens need none.
  *
  * @param epoch the epoch that ordered the operation
  * @param index index of its entry
  */
 public record Receipt(long epoch, long index) implements Comparable<Receipt> {
 
-    /** The position before the first entry. It is also the receipt of an {@link Outcome} that has no position in the log. */
+    /**
+     * The position before the first entry. It is also the receipt of an {@link Outcome} that has no position in the
+     * log.
+     */
     public static final Receipt NONE = new Receipt(0, 0);
 
     @Override

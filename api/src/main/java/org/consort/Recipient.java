@@ -11,12 +11,12 @@ import org.osgi.annotation.versioning.ProviderType;
  * <p>The futures fail with:
  *
  * <ul>
- *   <li>{@link NotExecutedException} if no receiver has seen the message. The reason is {@code NO_SUCH_TARGET} if the member has no receiver, is not
- *       in the view, or left it before the message was sent. It is {@code NOT_A_MEMBER} if this node is not in the group, and {@code BUSY} or
- *       {@code TOO_LARGE} at a limit.
+ *   <li>{@link NotExecutedException} if no receiver has seen the message. The reason is {@code NO_SUCH_TARGET} if the
+ *       member has no receiver, is not in the view, or left it before the message was sent. It is {@code NOT_A_MEMBER}
+ *       if this node is not in the group, and {@code BUSY} or {@code TOO_LARGE} at a limit.
  *   <li>{@link RejectedException} if the receiver has {@linkplain DirectMessage#reject rejected} it.
- *   <li>{@link OutcomeUnknownException} if the receiver threw an exception, the timeout has passed, or one of the two members has left the view since
- *       the message was sent.
+ *   <li>{@link OutcomeUnknownException} if the receiver threw an exception, the timeout has passed, or one of the two
+ *       members has left the view since the message was sent.
  * </ul>
  *
  * <p>Cancelling a future does not withdraw the message.
@@ -27,8 +27,9 @@ public interface Recipient {
     /**
      * Sends a message that needs no reply.
      *
-     * @return completes when the member's receiver has returned. Its outcome is unknown if the member is unreachable for five times
-     *     {@code suspicion.timeout.ms}. Wait for that before this node leaves the group, or the message may be lost
+     * @return completes when the member's receiver has returned. Its outcome is unknown if the member is unreachable
+     *     for five times {@code suspicion.timeout.ms}. Wait for that before this node leaves the group, or the message
+     *     may be lost
      */
     CompletableFuture<Void> send(ByteBuffer payload);
 

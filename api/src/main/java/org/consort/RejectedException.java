@@ -3,7 +3,10 @@ package org.consort;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The model has rejected the request, for example because a table does not exist or a condition does not hold. Nothing has changed. */
+/**
+ * The model has rejected the request, for example because a table does not exist or a condition does not hold. Nothing
+ * has changed.
+ */
 public final class RejectedException extends ConsortException {
 
     private static final long serialVersionUID = 1L;

@@ -1,7 +1,8 @@
 package org.consort;
 
 /**
- * Which operations of a module a group may use. A level is the minor number of a wire version. See {@link Group#raiseVersionLevels}.
+ * Which operations of a module a group may use. A level is the minor number of a wire version. See
+ * {@link Group#raiseVersionLevels}.
  *
  * @param module the name of a model, or {@code host}
  * @param level the group's level, or {@link #NONE}
@@ -9,6 +10,9 @@ package org.consort;
  */
 public record VersionLevel(String module, int level, int installed) {
 
-    /** The level of a model that was installed after the group was founded. It accepts no entries until the levels are raised. */
+    /**
+     * The level of a model that was installed after the group was founded. It accepts no entries until the levels are
+     * raised.
+     */
     public static final int NONE = -1;
 }

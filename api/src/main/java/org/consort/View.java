@@ -6,11 +6,13 @@ import java.util.Optional;
 /**
  * The agreed list of a group's members at one point in its log. A view is itself an entry of the log.
  *
- * <p>Two members that install a view with the same {@code line} and {@code number} install the same view, after the same deliveries.
+ * <p>Two members that install a view with the same {@code line} and {@code number} install the same view, after the
+ * same deliveries.
  *
- * @param line identifies the continuous history that this view belongs to. A new one is chosen when the group is founded, and again when
- *     a part of the group continues under {@link Policy#LAST_SURVIVOR} or by force, so two parts never have the same line by accident. Its
- *     upper bits count how often the group was forced, see {@link #forces}
+ * @param line identifies the continuous history that this view belongs to. A new one is chosen when the group is
+ *     founded, and again when a part of the group continues under {@link Policy#LAST_SURVIVOR} or by force, so two
+ *     parts never have the same line by accident. Its upper bits count how often the group was forced, see
+ *     {@link #forces}
  * @param number 1 for the founder's view, and incremented for each later view
  * @param index index of the view's entry in the log
  * @param policy decides which members may form the next view
@@ -78,19 +80,26 @@ public record View(
         return members.get(0);
     }
 
-    /** Returns how often the group had been forced when this line began. When two lines meet, the one with the greater count wins. */
+    /**
+     * Returns how often the group had been forced when this line began. When two lines meet, the one with the greater
+     * count wins.
+     */
     public static int forces(long line) {
         return (int) (line >>> FORCES_SHIFT);
     }
 
-    /** The time at which a line began, in milliseconds since 1970. It has no meaning for a side of a partition under {@link Policy#LAST_SURVIVOR}. */
+    /**
+     * The time at which a line began, in milliseconds since 1970. It has no meaning for a side of a partition under
+     * {@link Policy#LAST_SURVIVOR}.
+     */
     public static long startMillis(long line) {
         return (line & DRAWN) >>> Short.SIZE;
     }
 
     /**
-     * Whether the group was founded, restored, forced or continued from an older copy since it had the given line. It may then have lost entries, and its
-     * line has a {@linkplain #startMillis time}. Under {@link Policy#LAST_SURVIVOR}, a line that was not forced counts as a side of a partition.
+     * Whether the group was founded, restored, forced or continued from an older copy since it had the given line. It
+     * may then have lost entries, and its line has a {@linkplain #startMillis time}. Under
+     * {@link Policy#LAST_SURVIVOR}, a line that was not forced counts as a side of a partition.
      *
      * @param previousLine 0 if there was none
      */
@@ -105,7 +114,8 @@ public record View(
     }
 
     /**
-     * Returns a new line ID from random bits, with a force count one greater than that of the given line. Used by the host.
+     * Returns a new line ID from random bits, with a force count one greater than that of the given line. Used by the
+     * host.
      *
      * @throws IllegalStateException if the force count would overflow; the group must then be founded again
      */

@@ -4,14 +4,18 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Identifies a voter of a durable group. A vote belongs to a disk: a node keeps it across restarts, and does not have it with another disk.
+ * Identifies a voter of a durable group. A vote belongs to a disk: a node keeps it across restarts, and does not have
+ * it with another disk.
  *
  * @param name the name of the node
  * @param disk the incarnation of the member that first wrote the group's log to that disk
  */
 public record VoterId(String name, long disk) {
 
-    /** The {@linkplain Member#properties property} that has a member's disk in hexadecimal. A member that starts with an empty disk lacks it. */
+    /**
+     * The {@linkplain Member#properties property} that has a member's disk in hexadecimal. A member that starts with an
+     * empty disk lacks it.
+     */
     public static final String DISK_PROPERTY = "consort.disk";
 
     private static final Pattern DISK = Pattern.compile("[0-9a-f]{1,16}");

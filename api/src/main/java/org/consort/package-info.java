@@ -1,6 +1,6 @@
 /**
- * The API for users of Consort. A {@link org.consort.Node} joins {@link org.consort.Group}s, and every request to a group ends with a
- * result or a {@link org.consort.ConsortException}.
+ * The API for users of Consort. A {@link org.consort.Node} joins {@link org.consort.Group}s, and every request to a
+ * group ends with a result or a {@link org.consort.ConsortException}.
  *
  * <p>Start with {@link org.consort.Group}. All types in this package may be used from any thread.
  */

@@ -6,9 +6,15 @@ import org.consort.ErrorCode;
 public enum CollectiveError implements ErrorCode {
     /** A member has crashed, has left the view, or has closed the communicator. */
     MEMBER_FAILED,
-    /** A member has revoked the communicator, has given up waiting, or could not send its data, for example over a broken link. */
+    /**
+     * A member has revoked the communicator, has given up waiting, or could not send its data, for example over a
+     * broken link.
+     */
     REVOKED,
-    /** The members have called different operations, or have passed arguments that do not agree. This is a bug of the application. */
+    /**
+     * The members have called different operations, or have passed arguments that do not agree. This is a bug of the
+     * application.
+     */
     MISMATCH,
     /** The communicator has failed, and its mode is {@link FailureMode#ABORT}. */
     ABORTED,

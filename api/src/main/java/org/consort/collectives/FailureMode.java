@@ -1,6 +1,9 @@
 package org.consort.collectives;
 
-/** What {@link Communicator#recover} does with the rank of a lost member. These are the modes of FT-MPI (Fagg and Dongarra, 2000). */
+/**
+ * What {@link Communicator#recover} does with the rank of a lost member. These are the modes of FT-MPI (Fagg and
+ * Dongarra, 2000).
+ */
 public enum FailureMode {
     /** Closes the gap: the remaining members keep their order, and get the ranks from 0 on. */
     SHRINK,

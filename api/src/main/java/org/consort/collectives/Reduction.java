@@ -1,8 +1,8 @@
 package org.consort.collectives;
 
 /**
- * How {@link Communicator#reduce} combines two elements. Integers overflow as in Java. The rounding of floating-point sums and products depends on the
- * number of members and elements, but not on timing.
+ * How {@link Communicator#reduce} combines two elements. Integers overflow as in Java. The rounding of floating-point
+ * sums and products depends on the number of members and elements, but not on timing.
  */
 public enum Reduction {
     /** {@code a + b} */

@@ -1,5 +1,6 @@
 /**
- * Fault-tolerant collective operations: barrier, broadcast, scatter, gather and reduce on arrays of numbers, with the failure modes of FT-MPI.
+ * Fault-tolerant collective operations: barrier, broadcast, scatter, gather and reduce on arrays of numbers, with the
+ * failure modes of FT-MPI.
  *
  * <p>Start with {@link org.consort.collectives.Collectives}, then {@link org.consort.collectives.Communicator}.
  */

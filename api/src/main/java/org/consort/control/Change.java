@@ -14,7 +14,8 @@ import org.consort.spi.Utf8;
  * @param target the members that execute it; ignored for inline types, which every member executes
  * @param rule the condition under which it commits
  * @param timeout the maximum time until the decision, from 1 ms to 24 h
- * @param ejectOnMismatch whether to eject members whose result differs from the majority's; applies only to deterministic types
+ * @param ejectOnMismatch whether to eject members whose result differs from the majority's; applies only to
+ *     deterministic types
  */
 public record Change(
         String type, ByteBuffer argument, Target target, CommitRule rule, Duration timeout, boolean ejectOnMismatch) {

@@ -6,34 +6,35 @@ import java.util.Set;
 /**
  * Executes changes in two steps. Called on the group's worker threads, so it may block.
  *
- * <p>Calls for conflicting changes come one after another, in the order of the log, and each sees the effects of those before it. Changes
- * of one type conflict, unless they have disjoint {@link #resources}. Calls for changes that don't conflict may run concurrently.
- * {@link #snapshot} and {@link #restore} never run concurrently with another call.
+ * <p>Calls for conflicting changes come one after another, in the order of the log, and each sees the effects of those
+ * before it. Changes of one type conflict, unless they have disjoint {@link #resources}. Calls for changes that don't
+ * conflict may run concurrently. {@link #snapshot} and {@link #restore} never run concurrently with another call.
  */
 public non-sealed interface ChangeHandler extends Handler {
 
     /**
      * Prepares the change, in a way that can still be undone. Called only at the change's targets.
      *
-     * @return the result; null counts as empty. The group records a result of up to {@link Result#VALUE_LIMIT} bytes in full, and only the
-     *     digest of a longer one
-     * @throws Exception if the change can't be prepared. The result is then a failure, with the exception's message as the reason
+     * @return the result; null counts as empty. The group records a result of up to {@link Result#VALUE_LIMIT} bytes in
+     *     full, and only the digest of a longer one
+     * @throws Exception if the change can't be prepared. The result is then a failure, with the exception's message as
+     *     the reason
      */
     ByteBuffer prepare(ChangeExecution execution) throws Exception;
 
     /**
-     * Makes the change permanent. Called at every member, target or not. Use only the execution and the decision's results:
-     * a member that joined in the meantime has not prepared the change. Must not fail.
+     * Makes the change permanent. Called at every member, target or not. Use only the execution and the decision's
+     * results: a member that joined in the meantime has not prepared the change. Must not fail.
      */
     default void commit(ChangeExecution execution, Decision decision) {}
 
     /**
-     * Undoes what {@link #prepare} did. Each call of {@code prepare}, even a failed one, is followed by exactly one {@code commit} or
-     * {@code rollback} on the same handler, unless the process ends. Must not fail.
+     * Undoes what {@link #prepare} did. Each call of {@code prepare}, even a failed one, is followed by exactly one
+     * {@code commit} or {@code rollback} on the same handler, unless the process ends. Must not fail.
      *
-     * <p>A handler can't wait for the decision if it is closed, if its member leaves or rejoins, or if the model's bundle is updated. It then
-     * rolls back with a local decision that has no results. The group may still commit the change, and this member then gets it like one that
-     * was not a target.
+     * <p>A handler can't wait for the decision if it is closed, if its member leaves or rejoins, or if the model's
+     * bundle is updated. It then rolls back with a local decision that has no results. The group may still commit the
+     * change, and this member then gets it like one that was not a target.
      */
     default void rollback(ChangeExecution execution, Decision decision) {}
 
@@ -46,8 +47,9 @@ public non-sealed interface ChangeHandler extends Handler {
     }
 
     /**
-     * Returns the names of the resources that a change touches. Called at the member that submits it. Changes conflict if they have a name
-     * in common, even if their types differ. An empty set means that the change conflicts with all changes of its type.
+     * Returns the names of the resources that a change touches. Called at the member that submits it. Changes conflict
+     * if they have a name in common, even if their types differ. An empty set means that the change conflicts with all
+     * changes of its type.
      *
      * @return at most 16 names of at most 64 characters
      */

@@ -1,9 +1,9 @@
 package org.consort.control;
 
 /**
- * The condition under which a change commits. A target does not count as successful if it failed, if its result diverged, or if it left the
- * view before answering. The decision is made as soon as no further answer can change it. Deterministic types and registered functions
- * always wait for all answers.
+ * The condition under which a change commits. A target does not count as successful if it failed, if its result
+ * diverged, or if it left the view before answering. The decision is made as soon as no further answer can change it.
+ * Deterministic types and registered functions always wait for all answers.
  */
 public sealed interface CommitRule {
 

@@ -13,8 +13,9 @@ import org.consort.Member;
  * not        "not" not | "(" condition ")" | key | key "=" value
  * }</pre>
  *
- * <p>A key alone tests whether the member has the property. {@code name} is the member's name, unless it has a property of that name. Keys
- * and values are words of letters, digits and {@code . _ - : / @ +}, or anything in single quotes, with quotes doubled.
+ * <p>A key alone tests whether the member has the property. {@code name} is the member's name, unless it has a property
+ * of that name. Keys and values are words of letters, digits and {@code . _ - : / @ +}, or anything in single quotes,
+ * with quotes doubled.
  */
 public sealed interface Condition {
 

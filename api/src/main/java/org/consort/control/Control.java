@@ -10,41 +10,43 @@ import org.osgi.annotation.versioning.ProviderType;
 /**
  * Changes the state of many members atomically, and records all changes in one history.
  *
- * <p>A change is first ordered in the log. Its targets {@link ChangeHandler#prepare prepare} it, and the group agrees on their results. Its
- * {@link CommitRule} then decides whether all members commit it or roll it back, and the decision is added to the history. Every change is
- * decided at the latest when its timeout expires.
+ * <p>A change is first ordered in the log. Its targets {@link ChangeHandler#prepare prepare} it, and the group agrees
+ * on their results. Its {@link CommitRule} then decides whether all members commit it or roll it back, and the decision
+ * is added to the history. Every change is decided at the latest when its timeout expires.
  *
- * <p>Get it with {@code group.get(Control.class)}. The object remains valid until the node leaves the group. Handlers may be registered and
- * closed at any time: a member without a handler keeps the type's state for a later one.
- * Handlers and rules stay registered when this node is declared dead and rejoins. They apply
- * from the first change that the new incarnation sees, after a {@link Handler#restore}.
+ * <p>Get it with {@code group.get(Control.class)}. The object remains valid until the node leaves the group. Handlers
+ * may be registered and closed at any time: a member without a handler keeps the type's state for a later one. Handlers
+ * and rules stay registered when this node is declared dead and rejoins. They apply from the first change that the new
+ * incarnation sees, after a {@link Handler#restore}.
  *
- * <p>While this node is not in the group's view, submissions fail with {@link org.consort.Outcome.Reason#NOT_A_MEMBER}; while the model's
- * bundle is being updated, with {@link org.consort.Outcome.Reason#BUSY}. Handlers stay registered during an update too, and get a
- * {@link Handler#restore} after it.
+ * <p>While this node is not in the group's view, submissions fail with {@link org.consort.Outcome.Reason#NOT_A_MEMBER};
+ * while the model's bundle is being updated, with {@link org.consort.Outcome.Reason#BUSY}. Handlers stay registered
+ * during an update too, and get a {@link Handler#restore} after it.
  */
 @ProviderType
 public interface Control {
 
     /**
-     * Registers the handler for a change type at this node, until the registration is closed. It stays registered when the node rejoins. If
-     * the group has changed the type's state before, the handler first gets that state ({@link Handler#restore}) and the changes committed
-     * since.
+     * Registers the handler for a change type at this node, until the registration is closed. It stays registered when
+     * the node rejoins. If the group has changed the type's state before, the handler first gets that state
+     * ({@link Handler#restore}) and the changes committed since.
      *
-     * <p>Closing waits until the handler has had its queued calls, a {@link ChangeHandler#rollback} for each undecided change that it has
-     * prepared, and a last {@link Handler#snapshot}, from which the next handler continues. You may then clear its state. The wait ends after
-     * 5 s; the next handler then restores the last checkpoint, and gets the changes since then again. Within a call for the same
-     * type, or of any {@link InlineHandler}, closing does not wait, and the last snapshot is the state that this call leaves.
+     * <p>Closing waits until the handler has had its queued calls, a {@link ChangeHandler#rollback} for each undecided
+     * change that it has prepared, and a last {@link Handler#snapshot}, from which the next handler continues. You may
+     * then clear its state. The wait ends after 5 s; the next handler then restores the last checkpoint, and gets the
+     * changes since then again. Within a call for the same type, or of any {@link InlineHandler}, closing does not
+     * wait, and the last snapshot is the state that this call leaves.
      *
      * @param type 1 to 64 characters of {@code [A-Za-z0-9._-]}; names that begin with {@code consort.} are reserved
      * @throws IllegalArgumentException if the name is invalid
-     * @throws IllegalStateException if the type has a handler at this member, or the group already has 1,024 other types
+     * @throws IllegalStateException if the type has a handler at this member, or the group already has 1,024 other
+     *     types
      */
     Registration register(String type, Handler handler);
 
     /**
-     * Registers a decision function at this node, under a name that {@link CommitRule#named} refers to, until the registration is closed.
-     * It stays registered when the node rejoins.
+     * Registers a decision function at this node, under a name that {@link CommitRule#named} refers to, until the
+     * registration is closed. It stays registered when the node rejoins.
      *
      * @throws IllegalArgumentException if the name is invalid
      * @throws IllegalStateException if the name is taken
@@ -54,22 +56,23 @@ public interface Control {
     /**
      * Submits a change whose type is registered at this member. Its argument is copied before the call returns.
      *
-     * @return the decision, which may be a rollback: see {@link Decision#committed}. Fails with {@link NotExecutedException} if
-     *     no member has executed it, and with {@link OutcomeUnknownException} if some may have. The latter also happens when this node drops out of the
-     *     group before it learns of the decision. The future completes as soon as the decision is made; the handler's
-     *     {@code commit} may still be running.
+     * @return the decision, which may be a rollback: see {@link Decision#committed}. Fails with
+     *     {@link NotExecutedException} if no member has executed it, and with {@link OutcomeUnknownException} if some
+     *     may have. The latter also happens when this node drops out of the group before it learns of the decision. The
+     *     future completes as soon as the decision is made; the handler's {@code commit} may still be running.
      */
     CompletableFuture<Decision> submit(Change change);
 
     /**
-     * Compares the histories of all members at one log position, without blocking other changes. The decision has each member's head as its
-     * result; a member whose head differs has {@link Result.Kind#DIVERGED}.
+     * Compares the histories of all members at one log position, without blocking other changes. The decision has each
+     * member's head as its result; a member whose head differs has {@link Result.Kind#DIVERGED}.
      */
     CompletableFuture<Decision> compareHeads();
 
     /**
-     * Returns the current history at this member. Its head covers all changes, but only recent records are retained. A node that rejoins
-     * shows the last history that it knew, until it has adopted the group's state. It is empty before the node has joined.
+     * Returns the current history at this member. Its head covers all changes, but only recent records are retained. A
+     * node that rejoins shows the last history that it knew, until it has adopted the group's state. It is empty before
+     * the node has joined.
      */
     History history();
 

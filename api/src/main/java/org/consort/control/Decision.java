@@ -31,7 +31,10 @@ public record Decision(Receipt receipt, long decidedAt, Status status, List<Resu
         results = List.copyOf(results);
     }
 
-    /** Returns whether the change was committed. An inline change is always committed; if its handler threw, its result is a failure. */
+    /**
+     * Returns whether the change was committed. An inline change is always committed; if its handler threw, its result
+     * is a failure.
+     */
     public boolean committed() {
         return status == Status.COMMITTED;
     }

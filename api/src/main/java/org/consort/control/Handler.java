@@ -9,8 +9,8 @@ public sealed interface Handler permits ChangeHandler, InlineHandler {
     ByteBuffer EMPTY = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
     /**
-     * Returns the state for joiners, checkpoints and the next handler. It must contain all committed changes, and no change that is only prepared. Called
-     * on the same threads as the other methods; must not take long.
+     * Returns the state for joiners, checkpoints and the next handler. It must contain all committed changes, and no
+     * change that is only prepared. Called on the same threads as the other methods; must not take long.
      *
      * @return at most 64 MiB; copied
      */
@@ -19,8 +19,9 @@ public sealed interface Handler permits ChangeHandler, InlineHandler {
     }
 
     /**
-     * Replaces the current state. Called when the handler is registered and the group already has a state for it, and whenever this node
-     * rejoins. All earlier calls have returned by then, and every prepared change has been committed or rolled back.
+     * Replaces the current state. Called when the handler is registered and the group already has a state for it, and
+     * whenever this node rejoins. All earlier calls have returned by then, and every prepared change has been committed
+     * or rolled back.
      *
      * @param state what {@link #snapshot} returned at some member; empty for the state before any change
      */

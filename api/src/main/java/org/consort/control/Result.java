@@ -8,7 +8,8 @@ import org.consort.MemberId;
  *
  * @param member the target; its incarnation is 0 if it was named but not in the view
  * @param kind the kind of result
- * @param value the result, or its SHA-256 if it is longer than {@link #VALUE_LIMIT}; empty where there is none. Read-only.
+ * @param value the result, or its SHA-256 if it is longer than {@link #VALUE_LIMIT}; empty where there is none.
+ *     Read-only.
  * @param reason a message that explains why there is no value; empty if there is one
  */
 public record Result(MemberId member, Kind kind, ByteBuffer value, String reason) {

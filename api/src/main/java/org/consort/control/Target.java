@@ -5,7 +5,8 @@ import java.util.Set;
 import org.consort.Member;
 
 /**
- * The members that execute a change. They are selected from the view in which the change is ordered, so all members select the same ones.
+ * The members that execute a change. They are selected from the view in which the change is ordered, so all members
+ * select the same ones.
  */
 public sealed interface Target {
 

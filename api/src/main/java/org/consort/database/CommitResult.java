@@ -8,10 +8,11 @@ import java.util.Optional;
  *
  * @param revision the revision of all its writes
  * @param rows one element for each {@code get}, {@code add} and {@code claim} step that ran, in order
- * @param branches for each {@code branch} step that ran, whether its conditions held; a branch comes before those that it contains
+ * @param branches for each {@code branch} step that ran, whether its conditions held; a branch comes before those that
+ *     it contains
  * @param ranges one element for each {@code scan} and each deletion of a range that ran, in order
- * @param databaseRevision the {@linkplain Database#revision revision of the database} after the transaction; less than {@code revision} if
- *     the transaction changed no row
+ * @param databaseRevision the {@linkplain Database#revision revision of the database} after the transaction; less than
+ *     {@code revision} if the transaction changed no row
  */
 public record CommitResult(
         long revision,

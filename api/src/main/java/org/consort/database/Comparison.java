@@ -5,8 +5,9 @@ import static java.util.Objects.requireNonNull;
 import java.nio.ByteBuffer;
 
 /**
- * A condition of a {@linkplain Transaction.Builder#branch branch}. It holds if it holds for every row of a range. If the range has no row,
- * the numeric fields count as 0, and a comparison of the value does not hold. These are the rules of etcd. Immutable.
+ * A condition of a {@linkplain Transaction.Builder#branch branch}. It holds if it holds for every row of a range. If
+ * the range has no row, the numeric fields count as 0, and a comparison of the value does not hold. These are the rules
+ * of etcd. Immutable.
  *
  * <pre>{@code
  * Comparison isAbsent = Comparison.of("seats", key).version(Operator.EQUAL, 0);

@@ -12,20 +12,22 @@ import org.consort.RejectedException;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A key-value database that is replicated at every member. Writes are ordered by the group's log, and are strictly serializable across all
- * tables.
+ * A key-value database that is replicated at every member. Writes are ordered by the group's log, and are strictly
+ * serializable across all tables.
  *
- * <p>Get it with {@code group.get(Database.class)}, or as an OSGi service with the property {@code consort.group}. The object remains valid
- * until the node leaves the group. Every write has a <em>revision</em>: the index of its log entry plus {@link #tokenBase}. <em>Local</em> reads ({@link #get},
- * {@link #snapshot}, {@link #snapshotAt}) see this member's replica, which may lag behind. <em>Linearizable</em> reads ({@link #read},
- * {@link #linearizableSnapshot}) see everything that was acknowledged anywhere before the call.
+ * <p>Get it with {@code group.get(Database.class)}, or as an OSGi service with the property {@code consort.group}. The
+ * object remains valid until the node leaves the group. Every write has a <em>revision</em>: the index of its log entry
+ * plus {@link #tokenBase}. <em>Local</em> reads ({@link #get}, {@link #snapshot}, {@link #snapshotAt}) see this
+ * member's replica, which may lag behind. <em>Linearizable</em> reads ({@link #read}, {@link #linearizableSnapshot})
+ * see everything that was acknowledged anywhere before the call.
  *
- * <p>Methods that return a future do not block, and copy their arguments before they return. The future completes on the group's callback
- * thread, with the result or exceptionally with a {@link ConsortException}. A {@code Long} result is the revision of the request itself. A
- * {@link RejectedException} has a {@link DatabaseError}. Before this node has joined, and while it is not in the group's view, requests
- * fail with {@link org.consort.Outcome.Reason#NOT_A_MEMBER}; while the model's bundle is being updated, with
- * {@link org.consort.Outcome.Reason#BUSY}. Names of tables have 1 to 64 characters of {@code [A-Za-z0-9._-]}. Other names, and keys and
- * values that are too large, cause an {@link IllegalArgumentException}.
+ * <p>Methods that return a future do not block, and copy their arguments before they return. The future completes on
+ * the group's callback thread, with the result or exceptionally with a {@link ConsortException}. A {@code Long} result
+ * is the revision of the request itself. A {@link RejectedException} has a {@link DatabaseError}. Before this node has
+ * joined, and while it is not in the group's view, requests fail with {@link org.consort.Outcome.Reason#NOT_A_MEMBER};
+ * while the model's bundle is being updated, with {@link org.consort.Outcome.Reason#BUSY}. Names of tables have 1 to 64
+ * characters of {@code [A-Za-z0-9._-]}. Other names, and keys and values that are too large, cause an
+ * {@link IllegalArgumentException}.
  */
 @ProviderType
 public interface Database {
@@ -33,8 +35,8 @@ public interface Database {
     // Tables
 
     /**
-     * Creates a table with a quota of {@link TableInfo#DEFAULT_QUOTA_BYTES}. Returns its revision. If the table exists, it stays
-     * as it is, and the request is rejected with {@link DatabaseError#TABLE_EXISTS}.
+     * Creates a table with a quota of {@link TableInfo#DEFAULT_QUOTA_BYTES}. Returns its revision. If the table exists,
+     * it stays as it is, and the request is rejected with {@link DatabaseError#TABLE_EXISTS}.
      */
     default CompletableFuture<Long> create(String table) {
         return create(table, TableInfo.DEFAULT_QUOTA_BYTES);
@@ -44,14 +46,17 @@ public interface Database {
      * Creates a table. Returns its revision. Rejected with {@link DatabaseError#TABLE_EXISTS} if the table exists.
      *
      * @param quotaBytes see {@link TableInfo#bytes}
-     * @throws IllegalArgumentException if the name is invalid, or the quota is not from 1 to {@link TableInfo#MAX_QUOTA_BYTES}
+     * @throws IllegalArgumentException if the name is invalid, or the quota is not from 1 to
+     *     {@link TableInfo#MAX_QUOTA_BYTES}
      */
     CompletableFuture<Long> create(String table, long quotaBytes);
 
     /** Changes the quota of a table. If the table is already larger, it accepts no more data until it is smaller. */
     CompletableFuture<Long> setQuota(String table, long quotaBytes);
 
-    /** Drops a table with all its rows. The table must not be locked. Its watches get {@link WatchListener#compacted}. */
+    /**
+     * Drops a table with all its rows. The table must not be locked. Its watches get {@link WatchListener#compacted}.
+     */
     CompletableFuture<Long> drop(String table);
 
     /** The tables at this member, by name. Empty before the node has joined. */
@@ -62,7 +67,8 @@ public interface Database {
     /**
      * Writes a row, and returns the revision. Rejected with {@link DatabaseError#LOCKED} if the key is locked.
      *
-     * @throws IllegalArgumentException if the key is empty, or the value larger than {@link Transaction#MAX_VALUE_BYTES}
+     * @throws IllegalArgumentException if the key is empty, or the value larger than
+     *     {@link Transaction#MAX_VALUE_BYTES}
      */
     CompletableFuture<Long> put(String table, Key key, byte[] value);
 
@@ -81,36 +87,40 @@ public interface Database {
     CompletableFuture<CommitResult> submit(Transaction transaction);
 
     /**
-     * As {@link #submit}, but a large result shares its rows with the database instead of copying them, so many such transactions can be in progress. If
-     * the database's bundle is updated meanwhile, such a result is lost, and the outcome is reported as unknown.
+     * As {@link #submit}, but a large result shares its rows with the database instead of copying them, so many such
+     * transactions can be in progress. If the database's bundle is updated meanwhile, such a result is lost, and the
+     * outcome is reported as unknown.
      */
     CompletableFuture<CommitResult> submitShared(Transaction transaction);
 
     /**
-     * As {@link #submitShared}, for a transaction that reads or deletes large ranges. It may return any amount of data, and its ranges may cover all rows of
-     * the database three times. The group applies nothing else meanwhile, which takes about a second for a million rows. The result keeps its rows in
-     * memory even if they are deleted, so submit only one such transaction at a time.
+     * As {@link #submitShared}, for a transaction that reads or deletes large ranges. It may return any amount of data,
+     * and its ranges may cover all rows of the database three times. The group applies nothing else meanwhile, which
+     * takes about a second for a million rows. The result keeps its rows in memory even if they are deleted, so submit
+     * only one such transaction at a time.
      */
     CompletableFuture<CommitResult> submitLarge(Transaction transaction);
 
     /**
-     * Runs an optimistic transaction, whose body can read before it decides what to write. The body reads one revision, which contains
-     * everything that was acknowledged anywhere before the call. The commit checks that what the body has read has not changed. After a
-     * conflict, the transaction waits up to about a minute for other transactions on the same rows, and then runs the body again. After
-     * 64 attempts, it is rejected with {@link DatabaseError#CONFLICT}. If the body throws, the transaction
-     * is rejected with {@link DatabaseError#BODY_FAILED}, and the cause is what the body threw. If it reads or writes a missing table, it is
-     * rejected with {@link DatabaseError#NO_SUCH_TABLE}. A transaction that writes nothing needs no log entry.
+     * Runs an optimistic transaction, whose body can read before it decides what to write. The body reads one revision,
+     * which contains everything that was acknowledged anywhere before the call. The commit checks that what the body
+     * has read has not changed. After a conflict, the transaction waits up to about a minute for other transactions on
+     * the same rows, and then runs the body again. After 64 attempts, it is rejected with
+     * {@link DatabaseError#CONFLICT}. If the body throws, the transaction is rejected with
+     * {@link DatabaseError#BODY_FAILED}, and the cause is what the body threw. If it reads or writes a missing table,
+     * it is rejected with {@link DatabaseError#NO_SUCH_TABLE}. A transaction that writes nothing needs no log entry.
      *
-     * <p>Cancelling the future, or its timeout, ends the transaction: the body does not start again, and a running body's writes are
-     * discarded. A commit that was already submitted may still succeed.
+     * <p>Cancelling the future, or its timeout, ends the transaction: the body does not start again, and a running
+     * body's writes are discarded. A commit that was already submitted may still succeed.
      */
     <T> CompletableFuture<T> transact(TransactionContext.Body<T> body);
 
     /**
-     * Runs a pessimistic transaction. It takes the locks, runs the body once, and then writes and unlocks in one log entry. This is atomic,
-     * even if this member dies in the meantime. The body may read everything that the locks cover, and write what they cover exclusively;
-     * everything else throws {@link IllegalArgumentException}. Cancelling works as with {@link #transact(TransactionContext.Body)}, and
-     * also withdraws the request for the locks. A running body keeps the locks until it returns, or the caller's bundle stops.
+     * Runs a pessimistic transaction. It takes the locks, runs the body once, and then writes and unlocks in one log
+     * entry. This is atomic, even if this member dies in the meantime. The body may read everything that the locks
+     * cover, and write what they cover exclusively; everything else throws {@link IllegalArgumentException}. Cancelling
+     * works as with {@link #transact(TransactionContext.Body)}, and also withdraws the request for the locks. A running
+     * body keeps the locks until it returns, or the caller's bundle stops.
      */
     <T> CompletableFuture<T> transact(LockRequest locks, TransactionContext.Body<T> body);
 
@@ -118,17 +128,18 @@ public interface Database {
 
     /**
      * Requests locks. Completes when all of them are granted. Rejected with {@link DatabaseError#DEADLOCK}, with
-     * {@link DatabaseError#TIMED_OUT} or, if the timeout is zero, with {@link DatabaseError#LOCKED}. The locks are held until they are
-     * released, the lease expires, or this member leaves the view or rejoins. After an unknown outcome, they are not held, or will be released.
+     * {@link DatabaseError#TIMED_OUT} or, if the timeout is zero, with {@link DatabaseError#LOCKED}. The locks are held
+     * until they are released, the lease expires, or this member leaves the view or rejoins. After an unknown outcome,
+     * they are not held, or will be released.
      *
-     * <p>To give up, cancel the future itself, not one that depends on it. The request is then withdrawn, even if the locks have just been
-     * granted. {@code orTimeout} has the same effect.
+     * <p>To give up, cancel the future itself, not one that depends on it. The request is then withdrawn, even if the
+     * locks have just been granted. {@code orTimeout} has the same effect.
      */
     CompletableFuture<LockHandle> lock(LockRequest request);
 
     /**
-     * Requests a permit of a counting semaphore. It is granted when fewer than {@code permits} are held for this key, and no earlier request waits.
-     * A permit blocks no write and no lock. Otherwise it works like a {@link #lock}.
+     * Requests a permit of a counting semaphore. It is granted when fewer than {@code permits} are held for this key,
+     * and no earlier request waits. A permit blocks no write and no lock. Otherwise it works like a {@link #lock}.
      *
      * @param timeout see {@link LockRequest#timeout()}
      * @throws IllegalArgumentException if {@code permits} is not positive
@@ -136,31 +147,38 @@ public interface Database {
     CompletableFuture<LockHandle> acquirePermit(String table, Key key, int permits, Optional<Duration> timeout);
 
     /**
-     * Requests a <em>turn</em>: an advisory lock with which optimistic writers queue after a conflict. It blocks only other turns, and, if it is
-     * exclusive, {@link #transact(TransactionContext.Body)} and {@link Transaction.Builder#ifNoTurn}. Otherwise it works like a {@link #lock}, but
-     * {@link #locks} does not list it. Give it a lease.
+     * Requests a <em>turn</em>: an advisory lock with which optimistic writers queue after a conflict. It blocks only
+     * other turns, and, if it is exclusive, {@link #transact(TransactionContext.Body)} and
+     * {@link Transaction.Builder#ifNoTurn}. Otherwise it works like a {@link #lock}, but {@link #locks} does not list
+     * it. Give it a lease.
      */
     CompletableFuture<LockHandle> acquireTurn(LockRequest request);
 
     /**
-     * Calls a listener on the callback thread when this member's replica shows that a lock is no longer held, for whatever reason. If the
-     * registration stays open, an update of the model's bundle repeats the call.
+     * Calls a listener on the callback thread when this member's replica shows that a lock is no longer held, for
+     * whatever reason. If the registration stays open, an update of the model's bundle repeats the call.
      *
      * @param handle of a lock that was granted to this node
      */
     Registration onRelease(LockHandle handle, Runnable listener);
 
-    /** Whether this member's replica shows a lock as held. It may lag behind the group. False if this node has no replica at the moment. */
+    /**
+     * Whether this member's replica shows a lock as held. It may lag behind the group. False if this node has no
+     * replica at the moment.
+     */
     boolean isHeld(LockHandle handle);
 
     /**
-     * The number that is added to a log position to make a revision or a fencing token. It is 4,096 times the time in milliseconds at which the group was founded
-     * or last forced. So both keep rising even if the group loses its state, unless the next founder's clock is behind by about the old group's
-     * age. Returns 0 before this node has joined.
+     * The number that is added to a log position to make a revision or a fencing token. It is 4,096 times the time in
+     * milliseconds at which the group was founded or last forced. So both keep rising even if the group loses its
+     * state, unless the next founder's clock is behind by about the old group's age. Returns 0 before this node has
+     * joined.
      */
     long tokenBase();
 
-    /** Releases the locks of one request. Rejected with {@link DatabaseError#STALE_TOKEN} if they are no longer held. */
+    /**
+     * Releases the locks of one request. Rejected with {@link DatabaseError#STALE_TOKEN} if they are no longer held.
+     */
     CompletableFuture<Long> unlock(LockHandle handle);
 
     /** Renews the lease of a lock that is still held. The new lease starts now. */
@@ -172,9 +190,9 @@ public interface Database {
     // Leases
 
     /**
-     * Creates a lease: a time to live that many rows of a table can share. When the lease expires or is revoked, one log entry deletes all
-     * its rows, even locked ones. A lease belongs to no member, so any member can renew it. It never expires early, but may expire a few
-     * tenths of a second late. See {@link Transaction.Builder#putWithLease}.
+     * Creates a lease: a time to live that many rows of a table can share. When the lease expires or is revoked, one
+     * log entry deletes all its rows, even locked ones. A lease belongs to no member, so any member can renew it. It
+     * never expires early, but may expire a few tenths of a second late. See {@link Transaction.Builder#putWithLease}.
      *
      * @return the lease's ID, which is not 0
      * @throws IllegalArgumentException if the time is not from 1 ms to {@link LockRequest#MAX_DURATION}
@@ -184,7 +202,8 @@ public interface Database {
     }
 
     /**
-     * Creates a lease with an ID that the caller chooses. Rejected with {@link DatabaseError#LEASE_EXISTS} if the ID is in use.
+     * Creates a lease with an ID that the caller chooses. Rejected with {@link DatabaseError#LEASE_EXISTS} if the ID is
+     * in use.
      *
      * @param id any number; 0 lets the database choose
      * @return the lease's ID
@@ -192,10 +211,15 @@ public interface Database {
      */
     CompletableFuture<Long> grantLease(String table, long id, Duration timeToLive);
 
-    /** Restarts the time of a lease, and returns its time to live. Rejected with {@link DatabaseError#NO_SUCH_LEASE} if it has ended. */
+    /**
+     * Restarts the time of a lease, and returns its time to live. Rejected with {@link DatabaseError#NO_SUCH_LEASE} if
+     * it has ended.
+     */
     CompletableFuture<Duration> renewLease(String table, long id);
 
-    /** Ends a lease, and deletes its rows. Rejected with {@link DatabaseError#NO_SUCH_LEASE} if it has already ended. */
+    /**
+     * Ends a lease, and deletes its rows. Rejected with {@link DatabaseError#NO_SUCH_LEASE} if it has already ended.
+     */
     CompletableFuture<Long> revokeLease(String table, long id);
 
     /** Reads a lease linearizably. Returns empty if it has ended. */
@@ -207,10 +231,11 @@ public interface Database {
     // Reads
 
     /**
-     * Reads a row from this member's replica, without a message or a lock. Returns empty if the row or the table does not exist here.
+     * Reads a row from this member's replica, without a message or a lock. Returns empty if the row or the table does
+     * not exist here.
      *
-     * @throws NotExecutedException before this node has joined, while the model's bundle is being updated, or while this node receives the
-     *     group's state and has freed its old state to make room
+     * @throws NotExecutedException before this node has joined, while the model's bundle is being updated, or while
+     *     this node receives the group's state and has freed its old state to make room
      */
     Optional<Row> get(String table, Key key);
 
@@ -233,7 +258,9 @@ public interface Database {
      */
     DatabaseSnapshot snapshotAt(long revision);
 
-    /** Returns a snapshot that contains everything that was acknowledged anywhere before this call. Close it after use. */
+    /**
+     * Returns a snapshot that contains everything that was acknowledged anywhere before this call. Close it after use.
+     */
     CompletableFuture<DatabaseSnapshot> linearizableSnapshot();
 
     /** The revision of this member's replica: that of the last log entry that wrote to it. */
@@ -243,16 +270,16 @@ public interface Database {
     long oldestRevision();
 
     /**
-     * Discards the old versions of rows that were overwritten up to this revision. The group compacts automatically when the history
-     * exceeds 65,536 writes, 64 MiB, or its share of the memory budget.
+     * Discards the old versions of rows that were overwritten up to this revision. The group compacts automatically
+     * when the history exceeds 65,536 writes, 64 MiB, or its share of the memory budget.
      */
     CompletableFuture<Long> compact(long revision);
 
     // Watches
 
     /**
-     * Notifies a listener of all changes to the rows of a range, until the registration is closed. If the listener misses events,
-     * {@link WatchListener#compacted} reports the gap.
+     * Notifies a listener of all changes to the rows of a range, until the registration is closed. If the listener
+     * misses events, {@link WatchListener#compacted} reports the gap.
      *
      * @param watch the range to watch; it records the listener's progress, so it can't be shared
      * @throws IllegalStateException if the watch has a listener already
@@ -261,8 +288,9 @@ public interface Database {
     Registration watch(Watch watch, WatchListener listener);
 
     /**
-     * Waits until the watches of this node have caught up with its replica. Returns a revision that is at least the {@link #revision} at
-     * the time of the call. All listeners that were registered before the call have then been notified of everything up to that revision.
+     * Waits until the watches of this node have caught up with its replica. Returns a revision that is at least the
+     * {@link #revision} at the time of the call. All listeners that were registered before the call have then been
+     * notified of everything up to that revision.
      */
     CompletableFuture<Long> watchProgress();
 

@@ -10,7 +10,10 @@ public enum DatabaseError implements org.consort.ErrorCode {
     CONFLICT,
     /** Another owner's lock blocks the request. */
     LOCKED,
-    /** The token belongs to a lock that is not held. It may have been released, its lease may have expired, or its member may have left. */
+    /**
+     * The token belongs to a lock that is not held. It may have been released, its lease may have expired, or its
+     * member may have left.
+     */
     STALE_TOKEN,
     /** The lock that the request names is held, but does not exclusively cover what the request writes. */
     NOT_COVERED,

@@ -6,8 +6,8 @@ import org.consort.RejectedException;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A read-only view of the database at one revision. Close it after use: while it is open, this member retains all versions that are
- * overwritten later. Thread-safe.
+ * A read-only view of the database at one revision. Close it after use: while it is open, this member retains all
+ * versions that are overwritten later. Thread-safe.
  */
 @ProviderType
 public interface DatabaseSnapshot extends AutoCloseable {

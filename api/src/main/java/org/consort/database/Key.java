@@ -61,14 +61,17 @@ public final class Key implements Comparable<Key> {
         return bytes.length;
     }
 
-    /** <b>For implementers of models only.</b> Writes the bytes at the buffer's position, without the copy that {@link #bytes} makes. */
+    /**
+     * <b>For implementers of models only.</b> Writes the bytes at the buffer's position, without the copy that
+     * {@link #bytes} makes.
+     */
     public void putInto(ByteBuffer buffer) {
         buffer.put(bytes);
     }
 
     /**
-     * Returns the smallest key that is greater than this one. The greatest possible key, {@value #LIMIT} bytes of {@code 0xff}, returns
-     * itself.
+     * Returns the smallest key that is greater than this one. The greatest possible key, {@value #LIMIT} bytes of
+     * {@code 0xff}, returns itself.
      */
     public Key next() {
         return bytes.length == LIMIT ? behind().orElse(this) : new Key(Arrays.copyOf(bytes, bytes.length + 1));

@@ -8,12 +8,12 @@ import java.util.Optional;
 /**
  * A request for one or more locks, which are granted all at once or not at all. Immutable.
  *
- * <p>Conflicting requests are granted in log order. A request can be part of a deadlock only if its owner already holds other locks; see
- * {@link #sameOwnerAs}.
+ * <p>Conflicting requests are granted in log order. A request can be part of a deadlock only if its owner already holds
+ * other locks; see {@link #sameOwnerAs}.
  *
  * @param scopes what to lock; 1 to {@value #MAX_SCOPES} scopes
- * @param lease the maximum time for which the lock is held, unless it is renewed. If empty, the lock is held until it is released or the
- *     member leaves
+ * @param lease the maximum time for which the lock is held, unless it is renewed. If empty, the lock is held until it
+ *     is released or the member leaves
  * @param timeout the maximum time to wait for the lock. Zero means not to wait, and empty means to wait indefinitely
  * @param heldLock a lock that the same owner already holds; empty for a new owner
  */
@@ -31,7 +31,8 @@ public record LockRequest(
      *
      * @param table the table's name
      * @param range the keys, whether or not their rows exist
-     * @param exclusive false for a shared lock, which others may hold at the same time. Both kinds block the writes of others
+     * @param exclusive false for a shared lock, which others may hold at the same time. Both kinds block the writes of
+     *     others
      */
     public record Scope(String table, KeyRange range, boolean exclusive) {}
 

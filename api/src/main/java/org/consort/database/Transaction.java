@@ -9,9 +9,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A transaction whose reads and writes are known before it begins. It is one log entry, and every member executes it completely or not at
- * all. Its steps run in order, and each sees what the previous steps have written. If the condition of an {@code if} step does not hold,
- * the whole transaction is refused. A {@linkplain Builder#branch branch} selects other steps instead. Immutable.
+ * A transaction whose reads and writes are known before it begins. It is one log entry, and every member executes it
+ * completely or not at all. Its steps run in order, and each sees what the previous steps have written. If the
+ * condition of an {@code if} step does not hold, the whole transaction is refused. A {@linkplain Builder#branch branch}
+ * selects other steps instead. Immutable.
  *
  * @param steps the steps, 1 to {@value #MAX_STEPS}
  * @param lock the lock under which it writes; without one, it can write only keys that are not locked
@@ -25,7 +26,10 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
     /** Maximum nesting of branches. */
     public static final int MAX_DEPTH = 64;
 
-    /** Maximum number of rows in all ranges that a transaction deletes, scans or compares. {@link Database#submitLarge} allows more. */
+    /**
+     * Maximum number of rows in all ranges that a transaction deletes, scans or compares. {@link Database#submitLarge}
+     * allows more.
+     */
     public static final int MAX_RANGE_ROWS = 1 << 18;
 
     /** The number of bytes that {@link Builder#enqueue} appends to its prefix. */
@@ -133,16 +137,17 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
         }
 
         /**
-         * Continues only if a lock is still held, by any member. Otherwise the transaction is rejected with {@link DatabaseError#STALE_TOKEN}.
-         * This fences writes to rows that the lock does not cover. To write the locked rows themselves, use {@link #withLock}.
+         * Continues only if a lock is still held, by any member. Otherwise the transaction is rejected with
+         * {@link DatabaseError#STALE_TOKEN}. This fences writes to rows that the lock does not cover. To write the
+         * locked rows themselves, use {@link #withLock}.
          */
         public Builder ifHeld(LockHandle handle) {
             return add(new TransactionStep.IfHeld(Objects.requireNonNull(handle, "handle")));
         }
 
         /**
-         * Continues only if nobody holds an exclusive {@linkplain Database#acquireTurn turn} for the row. Otherwise the transaction is rejected with
-         * {@link DatabaseError#LOCKED}. A turn for the whole table does not count.
+         * Continues only if nobody holds an exclusive {@linkplain Database#acquireTurn turn} for the row. Otherwise the
+         * transaction is rejected with {@link DatabaseError#LOCKED}. A turn for the whole table does not count.
          */
         public Builder ifNoTurn(String table, Key key) {
             return add(new TransactionStep.IfNoTurn(table, checked(key)));
@@ -158,7 +163,10 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
             return add(new TransactionStep.IfValue(table, checked(key), ByteBuffer.wrap(value)));
         }
 
-        /** Continues only if nothing in the range was written after this revision, and the revision has not been compacted. */
+        /**
+         * Continues only if nothing in the range was written after this revision, and the revision has not been
+         * compacted.
+         */
         public Builder ifUnchanged(String table, KeyRange range, long since) {
             return add(new TransactionStep.IfUnchanged(table, range, checked(since)));
         }
@@ -173,9 +181,10 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
         }
 
         /**
-         * Writes a row that is deleted when its time to live expires. The oldest member's clock measures the time, and the deletion may be
-         * a few tenths of a second late. The time for which the group is blocked or down counts. The latter is
-         * measured with the wall clocks of the members that recover it: if all of them are ahead, the row expires early.
+         * Writes a row that is deleted when its time to live expires. The oldest member's clock measures the time, and
+         * the deletion may be a few tenths of a second late. The time for which the group is blocked or down counts.
+         * The latter is measured with the wall clocks of the members that recover it: if all of them are ahead, the row
+         * expires early.
          *
          * @throws IllegalArgumentException if the key is empty, the value too large, or the time not from 1 ms to
          *     {@link LockRequest#MAX_DURATION}
@@ -190,8 +199,9 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
         }
 
         /**
-         * Writes a row that is deleted when a {@linkplain Database#grantLease(String, Duration) lease} of its table ends. The transaction is
-         * rejected with {@link DatabaseError#NO_SUCH_LEASE} if the lease has already ended. A later {@code put} detaches the row.
+         * Writes a row that is deleted when a {@linkplain Database#grantLease(String, Duration) lease} of its table
+         * ends. The transaction is rejected with {@link DatabaseError#NO_SUCH_LEASE} if the lease has already ended. A
+         * later {@code put} detaches the row.
          *
          * @param lease the lease's ID; 0 for none
          */
@@ -215,7 +225,10 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
             return add(new TransactionStep.Delete(table, checked(key)));
         }
 
-        /** Deletes the rows of a range. Their number is returned in {@link CommitResult#ranges}. See {@link Transaction#MAX_RANGE_ROWS}. */
+        /**
+         * Deletes the rows of a range. Their number is returned in {@link CommitResult#ranges}. See
+         * {@link Transaction#MAX_RANGE_ROWS}.
+         */
         public Builder delete(String table, KeyRange range) {
             return add(new TransactionStep.DeleteRange(table, range));
         }
@@ -228,16 +241,20 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
             return add(table, key, delta, Long.MIN_VALUE);
         }
 
-        /** Like {@link #add(String, Key, long)}, but continues only if the sum is at least {@code minimum} and does not overflow. */
+        /**
+         * Like {@link #add(String, Key, long)}, but continues only if the sum is at least {@code minimum} and does not
+         * overflow.
+         */
         public Builder add(String table, Key key, long delta, long minimum) {
             return add(new TransactionStep.Add(table, checked(key), delta, minimum));
         }
 
         /**
-         * Appends a free row to a queue. Its key is the prefix, followed by a sequence number. Later transactions can {@link #claim} it. If a step
-         * such as {@code put} overwrites it, it becomes an ordinary row.
+         * Appends a free row to a queue. Its key is the prefix, followed by a sequence number. Later transactions can
+         * {@link #claim} it. If a step such as {@code put} overwrites it, it becomes an ordinary row.
          *
-         * @throws IllegalArgumentException if the prefix is empty or leaves no room for {@link #SEQUENCE_BYTES}, or the value is too large
+         * @throws IllegalArgumentException if the prefix is empty or leaves no room for {@link #SEQUENCE_BYTES}, or the
+         *     value is too large
          */
         public Builder enqueue(String table, Key prefix, byte[] value) {
             if (prefix.length() > Key.LIMIT - SEQUENCE_BYTES) {
@@ -249,11 +266,12 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
 
         /**
          * Claims the first free row with this prefix for this member. {@link CommitResult#rows} has the row, or an
-         * empty element if none is free. The row is freed by {@link #requeue}, or when the member leaves the view. The first time, it
-         * keeps its place. After that, it goes to the back of the queue.
+         * empty element if none is free. The row is freed by {@link #requeue}, or when the member leaves the view. The
+         * first time, it keeps its place. After that, it goes to the back of the queue.
          *
-         * <p>Claiming and freeing each write a version with the same value. So a free row's {@link Row#version} is odd, and that of a claimed row is
-         * twice the number of its claims. Use {@link #ifRevision} to check that a claim still holds.
+         * <p>Claiming and freeing each write a version with the same value. So a free row's {@link Row#version} is odd,
+         * and that of a claimed row is twice the number of its claims. Use {@link #ifRevision} to check that a claim
+         * still holds.
          */
         public Builder claim(String table, Key prefix) {
             return add(new TransactionStep.Claim(table, checked(prefix)));
@@ -270,8 +288,8 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
         }
 
         /**
-         * Reads the first rows of a range, as they are after the previous steps, and counts all of them. The result is returned in
-         * {@link CommitResult#ranges}.
+         * Reads the first rows of a range, as they are after the previous steps, and counts all of them. The result is
+         * returned in {@link CommitResult#ranges}.
          *
          * @param limit the maximum number of rows to return; 0 to count only
          */
@@ -280,8 +298,8 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
         }
 
         /**
-         * Like {@link #scan}, but reads an earlier revision. The transaction is rejected with {@link DatabaseError#COMPACTED} or
-         * {@link DatabaseError#FUTURE_REVISION} if that can't be read.
+         * Like {@link #scan}, but reads an earlier revision. The transaction is rejected with
+         * {@link DatabaseError#COMPACTED} or {@link DatabaseError#FUTURE_REVISION} if that can't be read.
          *
          * @param revision 0 for the same result as {@link #scan}
          */
@@ -293,9 +311,9 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
         }
 
         /**
-         * Runs the steps of {@code then} if all conditions hold, and those of {@code otherwise} if not. The members decide this when they
-         * apply the entry, so concurrent writers cause no conflict. Conditions see the rows as they were <em>before the transaction</em>.
-         * The decision is returned in {@link CommitResult#branches}.
+         * Runs the steps of {@code then} if all conditions hold, and those of {@code otherwise} if not. The members
+         * decide this when they apply the entry, so concurrent writers cause no conflict. Conditions see the rows as
+         * they were <em>before the transaction</em>. The decision is returned in {@link CommitResult#branches}.
          *
          * @param then its present steps are copied; it may be empty, and so may {@code otherwise}
          * @throws IllegalArgumentException if one of the builders has a lock
@@ -308,7 +326,10 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
             return add(new TransactionStep.Branch(conditions, then.steps, otherwise.steps));
         }
 
-        /** Writes under a lock: everything that is written must be in its exclusive scopes, and the lock must still be held. */
+        /**
+         * Writes under a lock: everything that is written must be in its exclusive scopes, and the lock must still be
+         * held.
+         */
         public Builder withLock(LockHandle handle) {
             lock = Optional.of(handle);
             return this;

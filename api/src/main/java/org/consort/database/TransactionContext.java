@@ -7,8 +7,9 @@ import org.consort.RejectedException;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The interface through which the body of a transaction reads and writes. Reads see one revision, plus the transaction's own writes. Writes
- * are buffered until the body returns. Use it only on the body's thread, and only until the body returns.
+ * The interface through which the body of a transaction reads and writes. Reads see one revision, plus the
+ * transaction's own writes. Writes are buffered until the body returns. Use it only on the body's thread, and only
+ * until the body returns.
  */
 @ProviderType
 public interface TransactionContext {
@@ -40,7 +41,8 @@ public interface TransactionContext {
     void delete(String table, Key key);
 
     /**
-     * The body of a transaction. It may run several times, and should do nothing except read and write through its context.
+     * The body of a transaction. It may run several times, and should do nothing except read and write through its
+     * context.
      *
      * @param <T> the type of its result
      */

@@ -3,8 +3,8 @@ package org.consort.database;
 import org.consort.spi.model.WatchCursor;
 
 /**
- * A range of keys to watch, and the progress of its listener. The listener gets each event once, even if the member rejoins or the model's
- * bundle is updated. A watch can be registered only once.
+ * A range of keys to watch, and the progress of its listener. The listener gets each event once, even if the member
+ * rejoins or the model's bundle is updated. A watch can be registered only once.
  */
 public final class Watch extends WatchCursor.Owner {
 

@@ -13,11 +13,12 @@ public interface WatchListener {
     void changed(long revision, List<RowEvent> events);
 
     /**
-     * Reports that the listener may have missed events, because the revisions after {@code after}, up to and including {@code to}, were
-     * compacted. The watch continues after them. A snapshot at revision {@code to} or later shows the current rows.
+     * Reports that the listener may have missed events, because the revisions after {@code after}, up to and including
+     * {@code to}, were compacted. The watch continues after them. A snapshot at revision {@code to} or later shows the
+     * current rows.
      *
-     * @param after the last revision up to which the listener was notified of everything; may be {@code to} or greater if this node has
-     *     adopted the state of another part of the group
+     * @param after the last revision up to which the listener was notified of everything; may be {@code to} or greater
+     *     if this node has adopted the state of another part of the group
      * @param to the last revision that is not reported
      */
     void compacted(long after, long to);

@@ -6,9 +6,15 @@ public enum AgreementError implements org.consort.ErrorCode {
     NO_SUCH_AGREEMENT,
     /** The agreement has another kind or another ε. */
     KIND_MISMATCH,
-    /** There is nothing to freeze: nothing was proposed, or all members that contributed to an {@link Average} have left. */
+    /**
+     * There is nothing to freeze: nothing was proposed, or all members that contributed to an {@link Average} have
+     * left.
+     */
     NO_VALUE,
-    /** A freeze timed out although new proposals were held back: a move function does not converge, or the members' messages are lost. */
+    /**
+     * A freeze timed out although new proposals were held back: a move function does not converge, or the members'
+     * messages are lost.
+     */
     NOT_SETTLED,
     /** The move function of the agreement is not registered at this node. */
     NO_SUCH_FUNCTION,

@@ -1,10 +1,11 @@
 package org.consort.equilibrium;
 
 /**
- * The mean of the last proposals of all members of the view, each counted once. The proposal of a member that leaves the view is removed.
+ * The mean of the last proposals of all members of the view, each counted once. The proposal of a member that leaves
+ * the view is removed.
  *
- * @param epsilon how far a member's proposal may change before the member sends it to the others. The mean is exact for the proposals that
- *     were sent
+ * @param epsilon how far a member's proposal may change before the member sends it to the others. The mean is exact for
+ *     the proposals that were sent
  */
 public record Average(double epsilon) implements AgreementKind<Double> {
 

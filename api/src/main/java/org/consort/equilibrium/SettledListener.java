@@ -3,8 +3,8 @@ package org.consort.equilibrium;
 import org.consort.Receipt;
 
 /**
- * Receives a call when an agreement settles, and when it is no longer settled. Both happen at the same position of the log at every member.
- * Called on the group's callback thread.
+ * Receives a call when an agreement settles, and when it is no longer settled. Both happen at the same position of the
+ * log at every member. Called on the group's callback thread.
  */
 @FunctionalInterface
 public interface SettledListener<T> {
@@ -12,6 +12,9 @@ public interface SettledListener<T> {
     /** All members of the view hold this value. */
     void settled(AgreementStatus<T> status);
 
-    /** The value is no longer settled: a member has proposed something else, or the view has changed. Called only after {@link #settled}. */
+    /**
+     * The value is no longer settled: a member has proposed something else, or the view has changed. Called only after
+     * {@link #settled}.
+     */
     default void revoked(Receipt receipt) {}
 }

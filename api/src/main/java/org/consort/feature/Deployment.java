@@ -39,7 +39,10 @@ public record Deployment(
         UPDATE,
         /** Removes a feature. */
         REMOVE,
-        /** Brings back the features that a node has on disk, after the group has lost them. Nodes submit this automatically. */
+        /**
+         * Brings back the features that a node has on disk, after the group has lost them. Nodes submit this
+         * automatically.
+         */
         RESTORE
     }
 
@@ -51,7 +54,10 @@ public record Deployment(
         INSTALLING,
         /** The first decision was taken: installed everywhere. Members start the new version, and check its health. */
         STARTING,
-        /** The second decision was taken: healthy everywhere. Members record it on disk, and delete the previous version. */
+        /**
+         * The second decision was taken: healthy everywhere. Members record it on disk, and delete the previous
+         * version.
+         */
         COMMITTING,
         /** The deployment has failed, or a dry run has ended. Members return to the previous version. */
         ROLLING_BACK,
@@ -92,7 +98,9 @@ public record Deployment(
         members = List.copyOf(members);
     }
 
-    /** Whether the deployment was committed or, for a dry run, resolved at all members. False while it is in progress. */
+    /**
+     * Whether the deployment was committed or, for a dry run, resolved at all members. False while it is in progress.
+     */
     public boolean succeeded() {
         return phase == Phase.COMMITTED || (phase == Phase.ROLLED_BACK && dryRun && reason.isEmpty());
     }

@@ -21,8 +21,8 @@ public final class FeatureArchive {
     }
 
     /**
-     * Starts an archive. Members read the document when they install the feature, and refuse it if its ID or bundles differ from the
-     * archive's.
+     * Starts an archive. Members read the document when they install the feature, and refuse it if its ID or bundles
+     * differ from the archive's.
      */
     public static Builder builder(String id, String json) {
         return new Builder(id, json);

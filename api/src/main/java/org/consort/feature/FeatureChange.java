@@ -44,7 +44,10 @@ public final class FeatureChange {
         return of(Deployment.Action.INSTALL, archive.definition().name(), Optional.of(archive));
     }
 
-    /** Replaces the feature of the same name with any other version. Members are updated one at a time, standbys before primaries. */
+    /**
+     * Replaces the feature of the same name with any other version. Members are updated one at a time, standbys before
+     * primaries.
+     */
     public static FeatureChange update(FeatureArchive archive) {
         return of(Deployment.Action.UPDATE, archive.definition().name(), Optional.of(archive));
     }
@@ -63,8 +66,8 @@ public final class FeatureChange {
     }
 
     /**
-     * Selects the members that run the feature, including later joiners. By default, an installation selects all members, and an update
-     * keeps the previous condition.
+     * Selects the members that run the feature, including later joiners. By default, an installation selects all
+     * members, and an update keeps the previous condition.
      *
      * @param condition a {@link Condition} such as {@code role=worker}, or an empty string for all members
      * @throws IllegalArgumentException if the condition is invalid, or this is a removal
@@ -103,7 +106,10 @@ public final class FeatureChange {
         return timeout;
     }
 
-    /** Makes this a dry run: every member checks and resolves the bundles and reports what is missing, but nothing changes. */
+    /**
+     * Makes this a dry run: every member checks and resolves the bundles and reports what is missing, but nothing
+     * changes.
+     */
     public FeatureChange dryRun() {
         return new FeatureChange(action, name, archive, where, timeout, true, time);
     }

@@ -12,7 +12,10 @@ public enum FeatureError implements ErrorCode {
     IN_PROGRESS,
     /** No member with an OSGi framework would run the feature. */
     NO_MEMBER_SELECTED,
-    /** The submitter is not in {@code security.operators}, or the group is unprotected and its configuration does not allow features. */
+    /**
+     * The submitter is not in {@code security.operators}, or the group is unprotected and its configuration does not
+     * allow features.
+     */
     NOT_ALLOWED,
     /** The group would have too many features, or its bundles would be too large. */
     LIMIT,

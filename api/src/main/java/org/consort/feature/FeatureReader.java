@@ -11,8 +11,9 @@ import org.osgi.annotation.versioning.ProviderType;
 /**
  * Reads a feature and collects its bundles. A container registers one as an OSGi service. Both methods block.
  *
- * <p>A bundle with the attribute {@code "file"} is read from that path, relative to the feature's document. Any other bundle is looked up
- * by its Maven coordinates: first as {@code artifactId-version.jar} next to the document, then in the node's Maven repositories.
+ * <p>A bundle with the attribute {@code "file"} is read from that path, relative to the feature's document. Any other
+ * bundle is looked up by its Maven coordinates: first as {@code artifactId-version.jar} next to the document, then in
+ * the node's Maven repositories.
  */
 @ProviderType
 public interface FeatureReader {
@@ -23,14 +24,17 @@ public interface FeatureReader {
      * @param file a JSON document, or a ZIP file as in {@link #read(InputStream, Consumer)}
      * @param repositories Maven repositories to search before those of the node's configuration
      * @param progress receives a line for operators before each download
-     * @throws IOException if a file can't be read, a bundle is not found, or the feature is invalid; the message says what to correct
+     * @throws IOException if a file can't be read, a bundle is not found, or the feature is invalid; the message says
+     *     what to correct
      */
     FeatureArchive read(Path file, List<URI> repositories, Consumer<String> progress) throws IOException;
 
     /**
-     * Reads a feature that a client has sent. The feature can't refer to files of this machine, or name other repositories.
+     * Reads a feature that a client has sent. The feature can't refer to files of this machine, or name other
+     * repositories.
      *
-     * @param content a JSON document, or a ZIP file with the document as {@code feature.json} and the files that it refers to; not closed
+     * @param content a JSON document, or a ZIP file with the document as {@code feature.json} and the files that it
+     *     refers to; not closed
      * @throws IOException as {@link #read(Path, List, Consumer)} does
      */
     FeatureArchive read(InputStream content, Consumer<String> progress) throws IOException;

@@ -1,8 +1,9 @@
 /**
- * Deploys OSGi features to all members of a group, or to none. A feature is a JSON document with bundles and configurations, as the OSGi
- * Feature Service Specification (Compendium 8, chapter 159) defines it.
+ * Deploys OSGi features to all members of a group, or to none. A feature is a JSON document with bundles and
+ * configurations, as the OSGi Feature Service Specification (Compendium 8, chapter 159) defines it.
  *
- * <p>Start with {@link org.consort.feature.Features}. All types in this package may be used from any thread, except builders.
+ * <p>Start with {@link org.consort.feature.Features}. All types in this package may be used from any thread, except
+ * builders.
  */
 @Export
 @Version("0.1.0")

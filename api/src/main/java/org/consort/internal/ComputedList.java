@@ -8,8 +8,8 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 
 /**
- * An unmodifiable list that computes an element whenever it is read, so that a large result takes no memory of its own. The function must always return
- * equal elements for the same argument.
+ * An unmodifiable list that computes an element whenever it is read, so that a large result takes no memory of its own.
+ * The function must always return equal elements for the same argument.
  *
  * @param <T> the type of the elements
  */

@@ -13,7 +13,10 @@ public final class FileTrees {
 
     private FileTrees() {}
 
-    /** Deletes a file or a directory with its contents, if it exists. Follows no links. Another thread may be deleting the same files. */
+    /**
+     * Deletes a file or a directory with its contents, if it exists. Follows no links. Another thread may be deleting
+     * the same files.
+     */
     public static void delete(Path path) throws IOException {
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
             if (!Files.isWritable(path) || !Files.isReadable(path) || !Files.isExecutable(path)) {

@@ -10,8 +10,9 @@ import org.consort.Registration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An index of values by key interval, used for example for watches. The cost of a search or a change depends on the number of matches, and
- * only logarithmically on the size of the tree. Thread-safe: a search sees all changes that completed before it began.
+ * An index of values by key interval, used for example for watches. The cost of a search or a change depends on the
+ * number of matches, and only logarithmically on the size of the tree. Thread-safe: a search sees all changes that
+ * completed before it began.
  */
 public final class IntervalTree<K, V> {
 
@@ -44,7 +45,10 @@ public final class IntervalTree<K, V> {
         this.order = order;
     }
 
-    /** Adds a value for the keys from {@code from} (inclusive) to {@code to} (exclusive). Closing the registration removes it. */
+    /**
+     * Adds a value for the keys from {@code from} (inclusive) to {@code to} (exclusive). Closing the registration
+     * removes it.
+     */
     public Registration add(K from, K to, V value) {
         Interval<K, V> added = new Interval<>(from, to, value, numbers.incrementAndGet());
         root.updateAndGet(all -> join(join(before(all, added), node(added, null, null)), after(all, added)));
@@ -63,7 +67,10 @@ public final class IntervalTree<K, V> {
         return all;
     }
 
-    /** The values whose intervals contain a key from {@code first} to {@code last}, both included, in the order of {@link #values}. */
+    /**
+     * The values whose intervals contain a key from {@code first} to {@code last}, both included, in the order of
+     * {@link #values}.
+     */
     public List<V> find(K first, K last) {
         List<V> found = new ArrayList<>();
         find(root.get(), first, last, found);

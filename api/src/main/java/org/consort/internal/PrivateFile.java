@@ -8,7 +8,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 
-/** Reads a small text file with passwords or secrets. Only its owner may access it. Its group may also read it if it is provided from outside, as in Kubernetes. */
+/**
+ * Reads a small text file with passwords or secrets. Only its owner may access it. Its group may also read it if it is
+ * provided from outside, as in Kubernetes.
+ */
 public final class PrivateFile {
 
     private static final long LIMIT_BYTES = 64 << 10;
@@ -18,8 +21,8 @@ public final class PrivateFile {
     /**
      * Reads the file as UTF-8, without a byte order mark.
      *
-     * @throws IllegalArgumentException if the file does not exist, if others can read or change it, if it has more than 64 KiB, or if it is not text;
-     *     the message has none of its content
+     * @throws IllegalArgumentException if the file does not exist, if others can read or change it, if it has more than
+     *     64 KiB, or if it is not text; the message has none of its content
      */
     public static String read(Path file) {
         try {

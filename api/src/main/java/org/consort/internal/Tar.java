@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.stream.StreamSupport;
 
 /**
- * Packs and unpacks the directories of jobs with the system's {@code tar}. It keeps permissions, times and links, follows no link, and writes nothing
- * outside its directory. The methods block.
+ * Packs and unpacks the directories of jobs with the system's {@code tar}. It keeps permissions, times and links,
+ * follows no link, and writes nothing outside its directory. The methods block.
  */
 public final class Tar {
 
@@ -83,7 +83,9 @@ public final class Tar {
         return new Contents(bytes[0], List.copyOf(foreign));
     }
 
-    /** A {@code ..} after a name depends on whether that name is a link itself, so only the file system can resolve it. */
+    /**
+     * A {@code ..} after a name depends on whether that name is a link itself, so only the file system can resolve it.
+     */
     private static boolean leaves(Path root, Path link, Path target) throws IOException {
         boolean goesBack = StreamSupport.stream(target.spliterator(), false)
                 .map(Path::toString)
@@ -102,7 +104,10 @@ public final class Tar {
         return ((int) Files.getAttribute(file, "unix:mode", LinkOption.NOFOLLOW_LINKS) & DEVICE) != 0;
     }
 
-    /** Returns an archive with a file, or with the contents of a directory. The stream ends only if the archive is complete; otherwise it throws. */
+    /**
+     * Returns an archive with a file, or with the contents of a directory. The stream ends only if the archive is
+     * complete; otherwise it throws.
+     */
     public static InputStream pack(Path source) throws IOException {
         return output(
                 Files.isDirectory(source)
@@ -141,7 +146,10 @@ public final class Tar {
         };
     }
 
-    /** Returns a stream that unpacks an archive into an existing directory. Its {@code close} waits for that, and throws if it has failed. */
+    /**
+     * Returns a stream that unpacks an archive into an existing directory. Its {@code close} waits for that, and throws
+     * if it has failed.
+     */
     public static OutputStream unpack(Path directory) throws IOException {
         Run tar = Run.start(directory, "-xf", "-", "--no-same-owner", "--no-same-permissions");
         return new FilterOutputStream(tar.process().getOutputStream()) {

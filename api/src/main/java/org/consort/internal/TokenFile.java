@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The tokens of clients, from a file of lines {@code NAME = TOKEN}, or {@code NAME:ROLE = TOKEN} for less than all rights. Only their digests are kept in
- * memory. Thread-safe.
+ * The tokens of clients, from a file of lines {@code NAME = TOKEN}, or {@code NAME:ROLE = TOKEN} for less than all
+ * rights. Only their digests are kept in memory. Thread-safe.
  */
 public final class TokenFile {
 
@@ -49,7 +49,8 @@ public final class TokenFile {
      *
      * @param owner the configuration that names the file, for messages
      * @param errors gets a message when a change makes the file invalid
-     * @throws IllegalArgumentException if it does not exist, other users can read it, or a line is invalid; the message contains no token
+     * @throws IllegalArgumentException if it does not exist, other users can read it, or a line is invalid; the message
+     *     contains no token
      */
     public static TokenFile read(Path file, String owner, Consumer<String> errors) {
         return new TokenFile(file, owner, errors);
@@ -129,8 +130,8 @@ public final class TokenFile {
     }
 
     /**
-     * The client of the token in an {@code Authorization} header, as bearer token or as the password of any user. Empty if
-     * the header has no token of the file.
+     * The client of the token in an {@code Authorization} header, as bearer token or as the password of any user. Empty
+     * if the header has no token of the file.
      */
     public Optional<Client> clientOfHeader(String authorization) {
         int space = authorization.indexOf(' ');
@@ -152,7 +153,9 @@ public final class TokenFile {
         }
     }
 
-    /** The client that has this token; empty if there is none. The time that this takes reveals nothing about a token. */
+    /**
+     * The client that has this token; empty if there is none. The time that this takes reveals nothing about a token.
+     */
     public Optional<Client> client(String shown) {
         byte[] digest = digest(shown);
         return tokens().stream()

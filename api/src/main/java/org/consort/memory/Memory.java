@@ -12,8 +12,8 @@ import org.osgi.annotation.versioning.ProviderType;
 /**
  * Shared memory: regions of bytes that are replicated at every member, and changed in the order of the group's log.
  *
- * <p>Get it with {@code group.get(Memory.class)}, or as an OSGi service with the property {@code consort.group}. The object remains valid
- * until the node leaves the group. Read and write bytes through a {@link Session}:
+ * <p>Get it with {@code group.get(Memory.class)}, or as an OSGi service with the property {@code consort.group}. The
+ * object remains valid until the node leaves the group. Read and write bytes through a {@link Session}:
  *
  * <pre>{@code
  * memory.create("board", 1 << 20).join();
@@ -47,32 +47,34 @@ import org.osgi.annotation.versioning.ProviderType;
  *     <td>none</td></tr>
  * </table>
  *
- * <p>In every mode, all members see writes in the same order. A read never sees a part of an entry, or an old value after a newer one.
+ * <p>In every mode, all members see writes in the same order. A read never sees a part of an entry, or an old value
+ * after a newer one.
  *
- * <p>Methods that return a future do not block, and copy their arguments before they return. The future completes on the group's callback
- * thread, with the result or exceptionally with a {@link ConsortException}. A {@link RejectedException} has a {@link MemoryError}. Before
- * this node has joined, and while it is not in the group's view, requests fail with {@link org.consort.Outcome.Reason#NOT_A_MEMBER}; while
- * the model's bundle is being updated, with {@link org.consort.Outcome.Reason#BUSY}, and reads of the replica throw
- * {@link NotExecutedException}, as they do before the node has joined. Names have 1 to 64 characters of {@code [A-Za-z0-9._-]}; other names
- * cause an {@link IllegalArgumentException}.
+ * <p>Methods that return a future do not block, and copy their arguments before they return. The future completes on
+ * the group's callback thread, with the result or exceptionally with a {@link ConsortException}. A
+ * {@link RejectedException} has a {@link MemoryError}. Before this node has joined, and while it is not in the group's
+ * view, requests fail with {@link org.consort.Outcome.Reason#NOT_A_MEMBER}; while the model's bundle is being updated,
+ * with {@link org.consort.Outcome.Reason#BUSY}, and reads of the replica throw {@link NotExecutedException}, as they do
+ * before the node has joined. Names have 1 to 64 characters of {@code [A-Za-z0-9._-]}; other names cause an
+ * {@link IllegalArgumentException}.
  */
 @ProviderType
 public interface Memory {
 
     /**
-     * Creates a region of zeros. If a region of this name and size already exists, that one is used. Returns the index of
-     * the entry that created it. Rejected with {@link MemoryError#REGION_EXISTS} if it has another size, and with
+     * Creates a region of zeros. If a region of this name and size already exists, that one is used. Returns the index
+     * of the entry that created it. Rejected with {@link MemoryError#REGION_EXISTS} if it has another size, and with
      * {@link MemoryError#QUOTA} if the total size of all regions would exceed the memory budget, or this node's setting
-     * {@code memory.limit.bytes} if it has one.
-     * Memory is allocated as bytes are written, 64 KiB at a time.
+     * {@code memory.limit.bytes} if it has one. Memory is allocated as bytes are written, 64 KiB at a time.
      *
-     * @throws IllegalArgumentException if the name is invalid, or the size not from 1 to {@link RegionInfo#MAX_SIZE_BYTES}
+     * @throws IllegalArgumentException if the name is invalid, or the size not from 1 to
+     *     {@link RegionInfo#MAX_SIZE_BYTES}
      */
     CompletableFuture<Long> create(String region, long sizeBytes);
 
     /**
-     * Drops a region with everything in it. Returns the entry's index. Operations on a {@link Region} that still refers to
-     * it are rejected with {@link MemoryError#NO_SUCH_REGION}.
+     * Drops a region with everything in it. Returns the entry's index. Operations on a {@link Region} that still refers
+     * to it are rejected with {@link MemoryError#NO_SUCH_REGION}.
      */
     CompletableFuture<Long> drop(String region);
 
@@ -80,28 +82,34 @@ public interface Memory {
     Map<String, RegionInfo> regions();
 
     /**
-     * Waits until this many parties have arrived at a barrier. When the last one arrives, all of them pass. A member that leaves the view
-     * or rejoins while it waits no longer counts, and neither does a party whose outcome is unknown. A member can arrive several times, and
-     * counts each time. Rejected with {@link MemoryError#PARTIES_MISMATCH} if others wait there for another number of parties. To give up,
-     * cancel or complete the future itself, not one that depends on it. The party no longer counts once its withdrawal, or this member's
-     * next arrival, is in the log.
+     * Waits until this many parties have arrived at a barrier. When the last one arrives, all of them pass. A member
+     * that leaves the view or rejoins while it waits no longer counts, and neither does a party whose outcome is
+     * unknown. A member can arrive several times, and counts each time. Rejected with
+     * {@link MemoryError#PARTIES_MISMATCH} if others wait there for another number of parties. To give up, cancel or
+     * complete the future itself, not one that depends on it. The party no longer counts once its withdrawal, or this
+     * member's next arrival, is in the log.
      *
-     * <p>Rejected with {@link MemoryError#PARTY_LEFT} within about 5 s if a party's member has left this node's view. The parties are those that
-     * wait, and those with which this node last passed the barrier. If it has not passed it yet, or not since a party left, any member
-     * counts as one. Arrive again to wait for a replacement. Each call is a new party, and is rejected in turn; a {@link Session} is rejected only once.
+     * <p>Rejected with {@link MemoryError#PARTY_LEFT} within about 5 s if a party's member has left this node's view.
+     * The parties are those that wait, and those with which this node last passed the barrier. If it has not passed it
+     * yet, or not since a party left, any member counts as one. Arrive again to wait for a replacement. Each call is a
+     * new party, and is rejected in turn; a {@link Session} is rejected only once.
      *
      * <p>{@link Session#awaitBarrier} releases what the session has written before it waits.
      *
-     * @throws IllegalArgumentException if the name is invalid, or the number of parties not from 1 to {@link BarrierResult#MAX_PARTIES}
+     * @throws IllegalArgumentException if the name is invalid, or the number of parties not from 1 to
+     *     {@link BarrierResult#MAX_PARTIES}
      */
     CompletableFuture<BarrierResult> awaitBarrier(String name, int parties);
 
-    /** Withdraws all parties of this member that wait at a barrier: they are rejected with {@link MemoryError#WITHDRAWN}. Returns the entry's index. */
+    /**
+     * Withdraws all parties of this member that wait at a barrier: they are rejected with
+     * {@link MemoryError#WITHDRAWN}. Returns the entry's index.
+     */
     CompletableFuture<Long> leaveBarrier(String barrier);
 
     /**
-     * Notifies a listener of everything that is written to a range, in the order of the log, from now on until the registration is closed.
-     * If the listener misses writes, {@link RegionListener#compacted} reports the gap.
+     * Notifies a listener of everything that is written to a range, in the order of the log, from now on until the
+     * registration is closed. If the listener misses writes, {@link RegionListener#compacted} reports the gap.
      *
      * @param watch the range to watch; it records the listener's progress, so it can't be shared
      * @throws IllegalStateException if the watch has a listener already
@@ -109,8 +117,8 @@ public interface Memory {
     Registration watch(RegionWatch watch, RegionListener listener);
 
     /**
-     * Completes when this member has everything that was acknowledged or read anywhere before the call. Later reads at this
-     * member are no older than that.
+     * Completes when this member has everything that was acknowledged or read anywhere before the call. Later reads at
+     * this member are no older than that.
      */
     CompletableFuture<Receipt> sync();
 

@@ -16,10 +16,14 @@ public enum MemoryError implements org.consort.ErrorCode {
     PARTIES_MISMATCH,
     /** The party was withdrawn from the barrier. */
     WITHDRAWN,
-    /** A member that was, or may have been, a party of the barrier has left the view. Arrive again to wait for a replacement. */
+    /**
+     * A member that was, or may have been, a party of the barrier has left the view. Arrive again to wait for a
+     * replacement.
+     */
     PARTY_LEFT,
     /**
-     * A fixed limit is reached: the number of regions, the number of parties that wait at barriers, or the size of a session's write set.
+     * A fixed limit is reached: the number of regions, the number of parties that wait at barriers, or the size of a
+     * session's write set.
      */
     LIMIT,
     /** The entry is malformed: it came from another version of Consort, or from an attacker. */

@@ -14,15 +14,16 @@ import org.consort.spi.memory.AtomicOperation;
 import org.consort.spi.memory.RegionView;
 
 /**
- * A region as one {@link Session} sees it: numbers and bytes at offsets, little-endian, in the modes that {@link Memory} describes. Use it
- * only on the session's thread.
+ * A region as one {@link Session} sees it: numbers and bytes at offsets, little-endian, in the modes that
+ * {@link Memory} describes. Use it only on the session's thread.
  *
- * <p><em>Plain</em> access uses this member's replica. A read takes a few nanoseconds, and needs no lock and no allocation, as long as the
- * session has no unreleased writes. Each read sees one log position, wherever its bytes are: a number is never torn, and an entry is never
- * seen partially. A range of up to {@link #MAX_READ_BYTES} is read as a whole.
+ * <p><em>Plain</em> access uses this member's replica. A read takes a few nanoseconds, and needs no lock and no
+ * allocation, as long as the session has no unreleased writes. Each read sees one log position, wherever its bytes are:
+ * a number is never torn, and an entry is never seen partially. A range of up to {@link #MAX_READ_BYTES} is read as a
+ * whole.
  *
- * <p>Access outside the region throws {@link IndexOutOfBoundsException}. If the region does not exist at this member, plain access throws
- * {@link RejectedException}, and all other modes fail with it.
+ * <p>Access outside the region throws {@link IndexOutOfBoundsException}. If the region does not exist at this member,
+ * plain access throws {@link RejectedException}, and all other modes fail with it.
  */
 public final class Region {
 
@@ -132,7 +133,8 @@ public final class Region {
     /**
      * Writes bytes.
      *
-     * @throws RejectedException with {@link MemoryError#LIMIT} if the write set would be larger than {@link Session#MAX_WRITE_SET_BYTES}
+     * @throws RejectedException with {@link MemoryError#LIMIT} if the write set would be larger than
+     *     {@link Session#MAX_WRITE_SET_BYTES}
      */
     public void set(long offset, byte[] bytes) {
         RegionView here = at(offset, bytes.length);
@@ -187,12 +189,18 @@ public final class Region {
         return readWhenReady(session.sync(), number(type, offset));
     }
 
-    /** Reads up to {@link #MAX_READ_BYTES} bytes linearizably and atomically. The session also sees its own unreleased writes. */
+    /**
+     * Reads up to {@link #MAX_READ_BYTES} bytes linearizably and atomically. The session also sees its own unreleased
+     * writes.
+     */
     public CompletableFuture<byte[]> getVolatile(long offset, int length) {
         return readWhenReady(session.sync(), bytes(offset, length));
     }
 
-    /** Writes as {@link #setRelease(NumberType, long, Object)} does. Once it completes, every volatile read anywhere sees it. */
+    /**
+     * Writes as {@link #setRelease(NumberType, long, Object)} does. Once it completes, every volatile read anywhere
+     * sees it.
+     */
     public <T> CompletableFuture<Long> setVolatile(NumberType<T> type, long offset, T value) {
         return setRelease(type, offset, value);
     }

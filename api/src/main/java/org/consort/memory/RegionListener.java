@@ -14,12 +14,12 @@ public interface RegionListener {
     void changed(long index, List<MemoryEvent> changes);
 
     /**
-     * Reports that the listener missed the writes after index {@code after}, up to and including {@code to}. This happens if the listener
-     * is too slow, or if this node was out of the group. The watch continues after them. Reading the range now shows at least all of these
-     * writes.
+     * Reports that the listener missed the writes after index {@code after}, up to and including {@code to}. This
+     * happens if the listener is too slow, or if this node was out of the group. The watch continues after them.
+     * Reading the range now shows at least all of these writes.
      *
-     * @param after the last index up to which the listener was notified of everything; may be {@code to} or greater if this node has
-     *     adopted the state of another part of the group
+     * @param after the last index up to which the listener was notified of everything; may be {@code to} or greater if
+     *     this node has adopted the state of another part of the group
      * @param to the last index that is not reported
      */
     void compacted(long after, long to);

@@ -3,8 +3,8 @@ package org.consort.memory;
 import org.consort.spi.model.WatchCursor;
 
 /**
- * A range of bytes to watch, and the progress of its listener. It stays valid when the member rejoins or the model's bundle is updated. A
- * watch can be registered only once.
+ * A range of bytes to watch, and the progress of its listener. It stays valid when the member rejoins or the model's
+ * bundle is updated. A watch can be registered only once.
  */
 public final class RegionWatch extends WatchCursor.Owner {
 

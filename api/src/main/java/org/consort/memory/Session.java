@@ -20,14 +20,14 @@ import org.consort.spi.memory.MemoryBackend;
 import org.consort.spi.memory.ReleasedWrites;
 
 /**
- * One thread's access to the shared memory. A session owns a <em>write set</em>: the writes that it has not released yet. Other sessions,
- * even on the same node, see these writes only after a release. Use a session from one thread at a time. Its futures complete on the
- * callback thread.
+ * One thread's access to the shared memory. A session owns a <em>write set</em>: the writes that it has not released
+ * yet. Other sessions, even on the same node, see these writes only after a release. Use a session from one thread at a
+ * time. Its futures complete on the callback thread.
  *
- * <p>The write set survives view changes, rejoins and updates of the model's bundle, but is lost when the process ends. If a release
- * succeeds, every member gets its writes as one entry. If it is rejected or not executed, the writes stay in the write set, to be released
- * again or {@linkplain #discard discarded}. If its outcome is unknown, they leave the write set; read the bytes to find out whether they
- * were applied.
+ * <p>The write set survives view changes, rejoins and updates of the model's bundle, but is lost when the process ends.
+ * If a release succeeds, every member gets its writes as one entry. If it is rejected or not executed, the writes stay
+ * in the write set, to be released again or {@linkplain #discard discarded}. If its outcome is unknown, they leave the
+ * write set; read the bytes to find out whether they were applied.
  *
  * <p>The log has the requests of a session in the order in which the session made them. You do not have to wait between
  * requests for that. An acquire or a volatile read waits for the outcomes of all earlier requests of the session.
@@ -35,8 +35,8 @@ import org.consort.spi.memory.ReleasedWrites;
 public final class Session {
 
     /**
-     * The maximum size of a session's unreleased writes and pending releases, in bytes. Each run of consecutive bytes counts 12 bytes
-     * extra.
+     * The maximum size of a session's unreleased writes and pending releases, in bytes. Each run of consecutive bytes
+     * counts 12 bytes extra.
      */
     public static final int MAX_WRITE_SET_BYTES = 4 << 20;
 
@@ -89,8 +89,8 @@ public final class Session {
     }
 
     /**
-     * Publishes the write set as one entry, and returns its index. If there is nothing to publish, no entry is needed: the call waits for
-     * the pending releases of this session, and fails with the first of their failures.
+     * Publishes the write set as one entry, and returns its index. If there is nothing to publish, no entry is needed:
+     * the call waits for the pending releases of this session, and fails with the first of their failures.
      */
     public CompletableFuture<Long> release() {
         absorb();
@@ -119,8 +119,8 @@ public final class Session {
     }
 
     /**
-     * Completes when this member has everything that was acknowledged or read anywhere before the call, and all earlier requests of this
-     * session have completed.
+     * Completes when this member has everything that was acknowledged or read anywhere before the call, and all earlier
+     * requests of this session have completed.
      */
     public CompletableFuture<Receipt> sync() {
         long nanos = nanoTime.getAsLong();
@@ -143,11 +143,12 @@ public final class Session {
     }
 
     /**
-     * Releases, and if that and all pending releases of this session succeed, waits at a barrier; see {@link Memory#awaitBarrier}. A party that passes sees everything
-     * that the other parties released before they arrived.
+     * Releases, and if that and all pending releases of this session succeed, waits at a barrier; see
+     * {@link Memory#awaitBarrier}. A party that passes sees everything that the other parties released before they
+     * arrived.
      *
-     * <p>After {@link MemoryError#PARTY_LEFT}, no barrier rejects this session for the same departure again. So the next call waits for a
-     * replacement for as long as it takes, or until another member leaves.
+     * <p>After {@link MemoryError#PARTY_LEFT}, no barrier rejects this session for the same departure again. So the
+     * next call waits for a replacement for as long as it takes, or until another member leaves.
      *
      * @throws IllegalArgumentException if the name or the number of parties is invalid; then nothing is released
      */
@@ -197,7 +198,10 @@ public final class Session {
         });
     }
 
-    /** Discards everything that was written and not released. Pending releases continue, and their writes come back if they are rejected. */
+    /**
+     * Discards everything that was written and not released. Pending releases continue, and their writes come back if
+     * they are rejected.
+     */
     public void discard() {
         absorb();
         own.discard();

@@ -4,8 +4,8 @@ import java.time.Duration;
 import org.consort.Receipt;
 
 /**
- * The maximum staleness that a read accepts. If this member's replica may be older, the read first synchronizes with the group. That needs
- * no log entry.
+ * The maximum staleness that a read accepts. If this member's replica may be older, the read first synchronizes with
+ * the group. That needs no log entry.
  */
 public sealed interface StalenessBound {
 
@@ -16,7 +16,8 @@ public sealed interface StalenessBound {
     record Seen(Receipt receipt) implements StalenessBound {}
 
     /**
-     * Requires the replica to contain everything that was acknowledged more than {@code age} ago, by the session's clock.
+     * Requires the replica to contain everything that was acknowledged more than {@code age} ago, by the session's
+     * clock.
      *
      * @param age the maximum age; not negative
      */
@@ -34,8 +35,8 @@ public sealed interface StalenessBound {
     }
 
     /**
-     * Requires that this member has applied at most {@code entries} entries since it last synchronized with the group. A member that
-     * receives no entries does not become stale by this measure.
+     * Requires that this member has applied at most {@code entries} entries since it last synchronized with the group.
+     * A member that receives no entries does not become stale by this measure.
      *
      * @param entries the number of log entries, including those of other models
      */

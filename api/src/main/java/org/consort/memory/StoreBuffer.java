@@ -14,8 +14,8 @@ import org.consort.spi.memory.ReleasedWrites;
 
 /**
  * The writes of a session that it can't read from the replica yet: those that wait for a release, and those that were
- * published and are pending. Newer writes hide older ones: first those that wait, then those published last. Writes that
- * were applied, or whose outcome is unknown, are read from the replica.
+ * published and are pending. Newer writes hide older ones: first those that wait, then those published last. Writes
+ * that were applied, or whose outcome is unknown, are read from the replica.
  */
 final class StoreBuffer {
 
@@ -72,7 +72,10 @@ final class StoreBuffer {
         return replies;
     }
 
-    /** Processes publications that are settled. Writes that were returned wait again, except for bytes that were overwritten since. */
+    /**
+     * Processes publications that are settled. Writes that were returned wait again, except for bytes that were
+     * overwritten since.
+     */
     void absorb() {
         while (!inFlight.isEmpty() && inFlight.getFirst().fate() != ReleasedWrites.Fate.OPEN) {
             PendingRelease first = inFlight.removeFirst();

@@ -9,8 +9,8 @@ import org.consort.spi.memory.WrittenRange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exactly the bytes that were written: two members that write to different bytes of one word do not overwrite each other.
- * For one thread, or for several that only read.
+ * Exactly the bytes that were written: two members that write to different bytes of one word do not overwrite each
+ * other. For one thread, or for several that only read.
  */
 final class WriteSet {
 

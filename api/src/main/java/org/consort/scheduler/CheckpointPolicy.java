@@ -7,13 +7,14 @@ import java.util.regex.PatternSyntaxException;
 /**
  * When a job's directory is saved as a checkpoint, and how many members keep it.
  *
- * <p>When the command has written and closed a file that matches the pattern, the scheduler pauses it, and copies its whole directory. A later
- * attempt starts in that copy. See {@code docs/guide/checkpoints.md}.
+ * <p>When the command has written and closed a file that matches the pattern, the scheduler pauses it, and copies its
+ * whole directory. A later attempt starts in that copy. See {@code docs/guide/checkpoints.md}.
  *
- * @param pattern a {@linkplain java.nio.file.FileSystem#getPathMatcher glob} of 1 to 255 characters for regular files, relative to the job's directory,
- *     such as {@code restart.*}. If a checkpoint has several files, it names the one that is written last
- * @param copies how many members must have a checkpoint on disk before it is committed, including the one that runs the command: 1 to
- *     {@link #MAX_COPIES}
+ * @param pattern a {@linkplain java.nio.file.FileSystem#getPathMatcher glob} of 1 to 255 characters for regular files,
+ *     relative to the job's directory, such as {@code restart.*}. If a checkpoint has several files, it names the one
+ *     that is written last
+ * @param copies how many members must have a checkpoint on disk before it is committed, including the one that runs the
+ *     command: 1 to {@link #MAX_COPIES}
  */
 public record CheckpointPolicy(String pattern, int copies) {
 

@@ -13,16 +13,17 @@ import org.consort.MemberId;
  * A job and its state in the group.
  *
  * @param spec the job as it was submitted
- * @param index its position in the queue: the revision at which it was submitted. It also distinguishes the job from a later one with the same
- *     id
+ * @param index its position in the queue: the revision at which it was submitted. It also distinguishes the job from a
+ *     later one with the same id
  * @param state its state
  * @param attempt the last attempt; empty if it was never started
  * @param submitted time of the submission, by the clock of the member that accepted it
  * @param ended time when it finished, by the clock of the member that recorded it; empty until then
  * @param exitCode exit code of its command; empty if the command was killed or has not ended
  * @param detail why it is in this state, as a message for operators; may be empty
- * @param archives the copies of its directory that can be {@linkplain Scheduler#fetch fetched}, the newest first. They are deleted when the job is
- *     cancelled. The results of {@link Scheduler#submit} and {@link Scheduler#cancel} do not list them
+ * @param archives the copies of its directory that can be {@linkplain Scheduler#fetch fetched}, the newest first. They
+ *     are deleted when the job is cancelled. The results of {@link Scheduler#submit} and {@link Scheduler#cancel} do
+ *     not list them
  */
 public record Job(
         JobSpec spec,
@@ -42,7 +43,10 @@ public record Job(
 
     /** The state of a job. */
     public enum State {
-        /** Waits for a free slot, for a member that may run it or has its checkpoint, or for the jobs that it depends on. */
+        /**
+         * Waits for a free slot, for a member that may run it or has its checkpoint, or for the jobs that it depends
+         * on.
+         */
         QUEUED,
         /** A member runs it. */
         RUNNING,
@@ -68,13 +72,14 @@ public record Job(
      *
      * @param number 1 for the first
      * @param member the member that runs it, or ran it
-     * @param token the revision at which the member took the job. It is a fencing token, {@linkplain org.consort.database.Database#tokenBase greater} than that of any earlier attempt.
-     *     The command gets it in the environment variable {@code CONSORT_TOKEN}
+     * @param token the revision at which the member took the job. It is a fencing token,
+     *     {@linkplain org.consort.database.Database#tokenBase greater} than that of any earlier attempt. The command
+     *     gets it in the environment variable {@code CONSORT_TOKEN}
      * @param started time of its start, by the clock of that member
      * @param cancelled whether its cancellation was requested
      * @param slots how many ranks each member has, including the one that runs the command
-     * @param returned whether its member gave the job back, because it was stopped or could not start the command. The next attempt then has the
-     *     same number
+     * @param returned whether its member gave the job back, because it was stopped or could not start the command. The
+     *     next attempt then has the same number
      */
     public record Attempt(
             int number,

@@ -15,15 +15,17 @@ import java.util.regex.Pattern;
  *
  * @param id identifies the job: 1 to 64 characters of {@code [A-Za-z0-9._-]}, chosen by the submitter
  * @param command the program and its arguments; they are not interpreted by a shell
- * @param directory the absolute path of a working directory on shared storage; empty for a directory of its own, which the scheduler keeps
+ * @param directory the absolute path of a working directory on shared storage; empty for a directory of its own, which
+ *     the scheduler keeps
  * @param environment environment variables, in addition to those of that container
  * @param limits the resources that it may use
  * @param target the members that may run it
  * @param after ids of jobs that must succeed before it starts; if one does not, this job is skipped
- * @param attempts the maximum number of starts. A job is started again only if its member is lost or stopped while running it, and a planned
- *     stop does not count. With 1 and no checkpoint, it runs at most once
- * @param ranks the number of slots that it needs at once, on one or more members: 1 to {@link #MAX_RANKS}. The command runs once, and starts the
- *     other processes, for example with {@code mpirun}. The loss of any of these members ends the attempt
+ * @param attempts the maximum number of starts. A job is started again only if its member is lost or stopped while
+ *     running it, and a planned stop does not count. With 1 and no checkpoint, it runs at most once
+ * @param ranks the number of slots that it needs at once, on one or more members: 1 to {@link #MAX_RANKS}. The command
+ *     runs once, and starts the other processes, for example with {@code mpirun}. The loss of any of these members ends
+ *     the attempt
  * @param checkpoint when its own directory is saved for later attempts; empty if each attempt starts from the input
  */
 public record JobSpec(
@@ -153,8 +155,8 @@ public record JobSpec(
     }
 
     /**
-     * Returns a copy with this maximum number of attempts. Use more than 1 only for a command that is safe to run again after an
-     * interruption.
+     * Returns a copy with this maximum number of attempts. Use more than 1 only for a command that is safe to run again
+     * after an interruption.
      */
     public JobSpec attempts(int most) {
         return new JobSpec(id, command, directory, environment, limits, target, after, most, ranks, checkpoint);
@@ -165,7 +167,10 @@ public record JobSpec(
         return new JobSpec(id, command, directory, environment, limits, target, after, attempts, count, checkpoint);
     }
 
-    /** Returns a copy with a {@link CheckpointPolicy}. To resume after a crash, the job also needs more than one {@linkplain #attempts(int) attempt}. */
+    /**
+     * Returns a copy with a {@link CheckpointPolicy}. To resume after a crash, the job also needs more than one
+     * {@linkplain #attempts(int) attempt}.
+     */
     public JobSpec checkpoint(String pattern, int copies) {
         Optional<CheckpointPolicy> policy = Optional.of(new CheckpointPolicy(pattern, copies));
         return new JobSpec(id, command, directory, environment, limits, target, after, attempts, ranks, policy);

@@ -13,28 +13,31 @@ import org.osgi.annotation.versioning.ProviderType;
  * Runs commands at the members of a group, and keeps their results for as long as the group exists.
  *
  * <p>The scheduler is an OSGi service with the property {@code consort.group}, on each node that has a configuration
- * {@code org.consort.scheduler-NAME.cfg}. All members give the same answers. No method blocks. A future that fails does so with a
- * {@link ConsortException}, which says whether anything was done. A {@link RejectedException} has a {@link SchedulerError}.
- * Methods throw {@link IllegalArgumentException} if an id is not {@linkplain JobSpec#checkId valid}.
+ * {@code org.consort.scheduler-NAME.cfg}. All members give the same answers. No method blocks. A future that fails does
+ * so with a {@link ConsortException}, which says whether anything was done. A {@link RejectedException} has a
+ * {@link SchedulerError}. Methods throw {@link IllegalArgumentException} if an id is not {@linkplain JobSpec#checkId
+ * valid}.
  *
- * <p>The service is registered before the node has joined its group. Until {@link org.consort.Group#joined} completes, requests may fail with
- * {@link org.consort.Outcome.Reason#NOT_A_MEMBER}.
+ * <p>The service is registered before the node has joined its group. Until {@link org.consort.Group#joined} completes,
+ * requests may fail with {@link org.consort.Outcome.Reason#NOT_A_MEMBER}.
  */
 @ProviderType
 public interface Scheduler {
 
     /**
-     * Queues a job. Completes when the group has accepted it; from then on it survives the crash of any member. Submitting a job again with the same
-     * id and content returns the existing job, so it is safe to try again after an unknown outcome.
+     * Queues a job. Completes when the group has accepted it; from then on it survives the crash of any member.
+     * Submitting a job again with the same id and content returns the existing job, so it is safe to try again after an
+     * unknown outcome.
      */
     CompletableFuture<Job> submit(JobSpec spec);
 
     /**
-     * Queues a job with the files that it starts with. Completes when two members, or as many as its {@link CheckpointPolicy} says, have them on disk;
-     * or all members with a scheduler, if there are fewer. It is safe to try again with the same bytes.
+     * Queues a job with the files that it starts with. Completes when two members, or as many as its
+     * {@link CheckpointPolicy} says, have them on disk; or all members with a scheduler, if there are fewer. It is safe
+     * to try again with the same bytes.
      *
-     * @param input an uncompressed tar archive of at most {@link #inputLimitBytes}, without links that leave it. It is read on another thread, and
-     *     not closed
+     * @param input an uncompressed tar archive of at most {@link #inputLimitBytes}, without links that leave it. It is
+     *     read on another thread, and not closed
      * @throws IllegalArgumentException if the job names a {@linkplain JobSpec#directory() directory}
      */
     CompletableFuture<Job> submit(JobSpec spec, InputStream input);
@@ -43,20 +46,25 @@ public interface Scheduler {
     long inputLimitBytes();
 
     /**
-     * Writes one of a job's {@linkplain Job#archives() archives} in the tar format, on another thread. Any member can do that, if one that is running
-     * has a copy. If the archive is damaged, the future fails before the last bytes are written. The stream is not closed.
+     * Writes one of a job's {@linkplain Job#archives() archives} in the tar format, on another thread. Any member can
+     * do that, if one that is running has a copy. If the archive is damaged, the future fails before the last bytes are
+     * written. The stream is not closed.
      *
      * @param sha256 identifies the archive
      */
     CompletableFuture<Void> fetch(String id, String sha256, OutputStream out);
 
     /**
-     * Cancels a job. A queued job never runs. A running job is killed with all processes that it has started; {@link #finished} completes when that
-     * is done. A finished job keeps its state. In all cases, its archives are deleted.
+     * Cancels a job. A queued job never runs. A running job is killed with all processes that it has started;
+     * {@link #finished} completes when that is done. A finished job keeps its state. In all cases, its archives are
+     * deleted.
      */
     CompletableFuture<Job> cancel(String id);
 
-    /** Completes when the job has finished. Fails if there is no such job, or if it can't be read; the job itself is not affected. */
+    /**
+     * Completes when the job has finished. Fails if there is no such job, or if it can't be read; the job itself is not
+     * affected.
+     */
     CompletableFuture<Job> finished(String id);
 
     /** Reads a job linearizably. The result is empty if there is no job with this id, or if it was removed. */

@@ -5,8 +5,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 
 /**
- * A replicated object that can save its changes incrementally. With hot standby, the other members then get the changes instead of the
- * whole state.
+ * A replicated object that can save its changes incrementally. With hot standby, the other members then get the changes
+ * instead of the whole state.
  */
 public interface Incremental extends Replicated {
 

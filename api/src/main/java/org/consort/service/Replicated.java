@@ -5,7 +5,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 
 /**
- * An object whose state can be saved and loaded. These methods are called on worker threads, never while the object executes a call of the service.
+ * An object whose state can be saved and loaded. These methods are called on worker threads, never while the object
+ * executes a call of the service.
  */
 public interface Replicated {
 

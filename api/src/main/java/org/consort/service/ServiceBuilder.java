@@ -7,7 +7,8 @@ import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ValueEncoding;
 
 /**
- * Configures this node's replica of a service, and registers it with {@link #active}, {@link #hotStandby} or {@link #using}.
+ * Configures this node's replica of a service, and registers it with {@link #active}, {@link #hotStandby} or
+ * {@link #using}.
  *
  * @param <T> the interface
  */
@@ -36,8 +37,8 @@ public final class ServiceBuilder<T> {
     }
 
     /**
-     * Ejects a member whose results differ from the majority's. It then rejoins with the state of the others. By default, mismatches are
-     * only counted.
+     * Ejects a member whose results differ from the majority's. It then rejoins with the state of the others. By
+     * default, mismatches are only counted.
      */
     public ServiceBuilder<T> ejectOnMismatch() {
         onMismatch = ServiceSpec.MismatchPolicy.EJECT;
@@ -45,8 +46,8 @@ public final class ServiceBuilder<T> {
     }
 
     /**
-     * Sets the encoding of arguments and results, instead of {@link Services#encoding}. All replicas and callers of the service must use
-     * the same encoding.
+     * Sets the encoding of arguments and results, instead of {@link Services#encoding}. All replicas and callers of the
+     * service must use the same encoding.
      */
     public ServiceBuilder<T> encodedBy(ValueEncoding with) {
         encoding = Optional.of(with);
@@ -54,11 +55,11 @@ public final class ServiceBuilder<T> {
     }
 
     /**
-     * Sets the properties of this replica, which all members see in {@link ServiceInfo.Replica#properties}. To change them later, register
-     * the same object again. It keeps serving, and the new registration replaces the old one.
+     * Sets the properties of this replica, which all members see in {@link ServiceInfo.Replica#properties}. To change
+     * them later, register the same object again. It keeps serving, and the new registration replaces the old one.
      *
-     * @param with at most 32 KiB. Values must be strings, numbers, booleans, characters, or arrays or collections of these; other values
-     *     are ignored
+     * @param with at most 32 KiB. Values must be strings, numbers, booleans, characters, or arrays or collections of
+     *     these; other values are ignored
      */
     public ServiceBuilder<T> properties(Map<String, Object> with) {
         properties = with;
@@ -66,7 +67,8 @@ public final class ServiceBuilder<T> {
     }
 
     /**
-     * Registers the object with active replication: every replica executes every call, in log order. The object must be deterministic.
+     * Registers the object with active replication: every replica executes every call, in log order. The object must be
+     * deterministic.
      *
      * @throws IllegalArgumentException see {@link Services#register}
      */
@@ -75,8 +77,8 @@ public final class ServiceBuilder<T> {
     }
 
     /**
-     * Registers the object with hot standby: one replica executes the calls, and the others receive its state. If it fails, another one
-     * takes over. The object need not be deterministic.
+     * Registers the object with hot standby: one replica executes the calls, and the others receive its state. If it
+     * fails, another one takes over. The object need not be deterministic.
      *
      * @throws IllegalArgumentException see {@link Services#register}
      */
@@ -91,8 +93,8 @@ public final class ServiceBuilder<T> {
     }
 
     /**
-     * Installs a replication algorithm at this node, and registers the object with it. The algorithm stays installed after the registration
-     * is closed.
+     * Installs a replication algorithm at this node, and registers the object with it. The algorithm stays installed
+     * after the registration is closed.
      */
     public Registration using(ReplicationAlgorithm algorithm) {
         services.install(algorithm);

@@ -14,7 +14,8 @@ import org.consort.MemberId;
  * @param replicas the members that replicate it, longest-serving first
  * @param calls number of calls that this member has seen
  * @param mismatches how often a member's results differed from the majority's, as far as this member has seen
- * @param detail why this node's object does not serve, or which call has stalled it, as a message for operators; otherwise empty
+ * @param detail why this node's object does not serve, or which call has stalled it, as a message for operators;
+ *     otherwise empty
  */
 public record ServiceInfo(
         String name,

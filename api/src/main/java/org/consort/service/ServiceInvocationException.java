@@ -1,9 +1,9 @@
 package org.consort.service;
 
 /**
- * The service executed the call and threw an exception that the method does not declare, or whose class has no constructor with a message.
- * The call's effects before that are not undone. This represents the service's own exception, so it is not a
- * {@link org.consort.ConsortException}.
+ * The service executed the call and threw an exception that the method does not declare, or whose class has no
+ * constructor with a message. The call's effects before that are not undone. This represents the service's own
+ * exception, so it is not a {@link org.consort.ConsortException}.
  */
 public final class ServiceInvocationException extends RuntimeException {
 

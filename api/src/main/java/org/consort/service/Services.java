@@ -14,8 +14,8 @@ import org.consort.spi.service.ServiceInvoker;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Makes plain objects highly available. Each replica of a service is an object at one member, and every call is an entry of the group's
- * log.
+ * Makes plain objects highly available. Each replica of a service is an object at one member, and every call is an
+ * entry of the group's log.
  *
  * <pre>{@code
  * group.joined().join();
@@ -25,12 +25,12 @@ import org.osgi.annotation.versioning.ProviderType;
  * counter.add(5);
  * }</pre>
  *
- * <p>Get it with {@code group.get(Services.class)}, or as an OSGi service with the property {@code consort.group}. The object and its
- * proxies remain valid for as long as the node takes part in the group.
+ * <p>Get it with {@code group.get(Services.class)}, or as an OSGi service with the property {@code consort.group}. The
+ * object and its proxies remain valid for as long as the node takes part in the group.
  *
- * <p>A call returns a result, or throws one of these: an exception of the service itself; {@link NotExecutedException} if it was not
- * executed; {@link OutcomeUnknownException} if it may have been. Names of services have 1 to 64 characters of {@code [A-Za-z0-9._-]}; for
- * other names, methods throw {@link IllegalArgumentException}.
+ * <p>A call returns a result, or throws one of these: an exception of the service itself; {@link NotExecutedException}
+ * if it was not executed; {@link OutcomeUnknownException} if it may have been. Names of services have 1 to 64
+ * characters of {@code [A-Za-z0-9._-]}; for other names, methods throw {@link IllegalArgumentException}.
  */
 @ProviderType
 public interface Services {
@@ -39,44 +39,48 @@ public interface Services {
     Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
     /**
-     * Returns a builder that registers an object as this node's replica of a service. Nothing is registered until the builder's last call,
-     * which selects the algorithm.
+     * Returns a builder that registers an object as this node's replica of a service. Nothing is registered until the
+     * builder's last call, which selects the algorithm.
      */
     default <T> ServiceBuilder<T> replicate(Class<T> type, String name, T object) {
         return new ServiceBuilder<>(this, type, name, object);
     }
 
     /**
-     * Registers an object as this node's replica of a service. It starts serving when it has the service's state, and serves until the
-     * registration is closed. If no other member's object serves, calls from this node wait until this one does. {@link #replicate} is more
-     * convenient.
+     * Registers an object as this node's replica of a service. It starts serving when it has the service's state, and
+     * serves until the registration is closed. If no other member's object serves, calls from this node wait until this
+     * one does. {@link #replicate} is more convenient.
      *
-     * @throws IllegalArgumentException if the interface has a type that can't be encoded, or the algorithm is not installed at this node
-     * @throws IllegalStateException if another object with the same name is registered at this node, or this object is registered with
-     *     settings that differ in more than its {@linkplain ServiceSpec#properties properties}
+     * @throws IllegalArgumentException if the interface has a type that can't be encoded, or the algorithm is not
+     *     installed at this node
+     * @throws IllegalStateException if another object with the same name is registered at this node, or this object is
+     *     registered with settings that differ in more than its {@linkplain ServiceSpec#properties properties}
      */
     Registration register(ServiceSpec<?> spec);
 
     /**
-     * Installs a replication algorithm at this node, replacing any algorithm of the same name. All members of a group must have the
-     * algorithms of its services.
+     * Installs a replication algorithm at this node, replacing any algorithm of the same name. All members of a group
+     * must have the algorithms of its services.
      */
     Registration install(ReplicationAlgorithm algorithm);
 
-    /** Installs an encoding at this node, for callers of services that use it. It replaces any encoding of the same name. */
+    /**
+     * Installs an encoding at this node, for callers of services that use it. It replaces any encoding of the same
+     * name.
+     */
     Registration install(ValueEncoding encoding);
 
     /**
-     * Completes when this node's replica first starts serving. Fails if the group refuses the replica, or if this node leaves the group or
-     * has left it. It also fails once no member has had the service's state for three seconds. The replica then still starts when the state
-     * returns, or when the service is {@linkplain #remove removed}.
+     * Completes when this node's replica first starts serving. Fails if the group refuses the replica, or if this node
+     * leaves the group or has left it. It also fails once no member has had the service's state for three seconds. The
+     * replica then still starts when the state returns, or when the service is {@linkplain #remove removed}.
      */
     CompletableFuture<ServiceInfo> ready(String name);
 
     /**
-     * Removes a service with its state, which the group otherwise keeps when all registrations are closed. Completes exceptionally with
-     * {@link NotExecutedException} if there is no such service, or if a member still has an object that serves or is fetching the state.
-     * If the state was lost, this lets a waiting object create the service again.
+     * Removes a service with its state, which the group otherwise keeps when all registrations are closed. Completes
+     * exceptionally with {@link NotExecutedException} if there is no such service, or if a member still has an object
+     * that serves or is fetching the state. If the state was lost, this lets a waiting object create the service again.
      */
     CompletableFuture<Void> remove(String name);
 
@@ -86,18 +90,21 @@ public interface Services {
     }
 
     /**
-     * Returns a proxy for callers. It implements the interface, and forwards calls to the service of this name, whichever members replicate it.
+     * Returns a proxy for callers. It implements the interface, and forwards calls to the service of this name,
+     * whichever members replicate it.
      *
-     * <p>Methods that return {@link CompletableFuture} or {@link java.util.concurrent.CompletionStage} do not block, and complete on the group's
-     * callback thread. All other methods block.
+     * <p>Methods that return {@link CompletableFuture} or {@link java.util.concurrent.CompletionStage} do not block,
+     * and complete on the group's callback thread. All other methods block.
      *
-     * <p>A method of an {@code active} service must not call a service, since each replica would do so: the call is refused. A call that leads
-     * back to the calling service is refused, or times out after {@link #DEFAULT_TIMEOUT}.
+     * <p>A method of an {@code active} service must not call a service, since each replica would do so: the call is
+     * refused. A call that leads back to the calling service is refused, or times out after {@link #DEFAULT_TIMEOUT}.
      *
      * @param timeout timeout of a blocking call, after which it throws {@link OutcomeUnknownException}
-     * @throws IllegalArgumentException if the type is not an interface or can't be encoded, or the timeout is less than 1 ms
+     * @throws IllegalArgumentException if the type is not an interface or can't be encoded, or the timeout is less than
+     *     1 ms
      * @throws UnsupportedOperationException if this object does not implement {@link ServiceInvoker}. The object that
-     *     {@code group.get(Services.class)} returns always does; other implementations must implement it or override this method
+     *     {@code group.get(Services.class)} returns always does; other implementations must implement it or override
+     *     this method
      */
     default <T> T proxy(Class<T> type, String name, Duration timeout) {
         // Only in a default method is 'this' the object that users hold. A proxy that the model created would still
@@ -112,8 +119,9 @@ public interface Services {
     }
 
     /**
-     * Passes the known services to the listener, first when this member can call them, and then whenever they or their replicas change.
-     * Changes in quick succession are reported once. The listener is called on the group's callback thread.
+     * Passes the known services to the listener, first when this member can call them, and then whenever they or their
+     * replicas change. Changes in quick succession are reported once. The listener is called on the group's callback
+     * thread.
      */
     Registration watch(Consumer<Map<String, ServiceInfo>> listener);
 

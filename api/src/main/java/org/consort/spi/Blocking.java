@@ -13,11 +13,13 @@ import java.util.concurrent.TimeoutException;
 /**
  * The one way in which Consort waits for a future. It runs no other code on the waiting thread.
  *
- * <p>{@link CompletableFuture#get} and {@link CompletableFuture#join} do: on a worker of the common pool, they run the worker's queued tasks. Such a
- * task would own the locks of the caller, or wait for a call that is further down its own stack.
+ * <p>{@link CompletableFuture#get} and {@link CompletableFuture#join} do: on a worker of the common pool, they run the
+ * worker's queued tasks. Such a task would own the locks of the caller, or wait for a call that is further down its own
+ * stack.
  *
- * <p>A {@link ForkJoinPool} may start another worker during the wait. If it has reached its limit, the thread waits all the same. All methods throw
- * {@link IllegalStateException} if the future is a {@link CallbackFuture} for which this thread must not wait.
+ * <p>A {@link ForkJoinPool} may start another worker during the wait. If it has reached its limit, the thread waits all
+ * the same. All methods throw {@link IllegalStateException} if the future is a {@link CallbackFuture} for which this
+ * thread must not wait.
  */
 public final class Blocking {
 

@@ -13,12 +13,12 @@ import org.consort.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads untrusted bytes: frames, handshakes, log entries and snapshots. Each length, count and range is checked before memory is allocated. For
- * invalid bytes it throws {@link MalformedException} and nothing else. Numbers are little-endian. It is the counterpart of {@link ByteWriter} and
- * {@link Frame}, and is not thread-safe.
+ * Reads untrusted bytes: frames, handshakes, log entries and snapshots. Each length, count and range is checked before
+ * memory is allocated. For invalid bytes it throws {@link MalformedException} and nothing else. Numbers are
+ * little-endian. It is the counterpart of {@link ByteWriter} and {@link Frame}, and is not thread-safe.
  *
- * <p>Read the input to {@link #atEnd} before you act on it, so that invalid input changes nothing. To read it twice, first to check it and then to
- * process it, use a {@link #copy} for the first pass.
+ * <p>Read the input to {@link #atEnd} before you act on it, so that invalid input changes nothing. To read it twice,
+ * first to check it and then to process it, use a {@link #copy} for the first pass.
  */
 public final class ByteReader {
 
@@ -165,7 +165,10 @@ public final class ByteReader {
         return value;
     }
 
-    /** A count of 4 bytes. Checks that it is within the limit, and that the remaining bytes suffice for this many elements of this minimum size. */
+    /**
+     * A count of 4 bytes. Checks that it is within the limit, and that the remaining bytes suffice for this many
+     * elements of this minimum size.
+     */
     public int count(int limit, int minBytesEach) {
         int count = getInt();
         check(count >= 0 && count <= limit && (long) count * minBytesEach <= end - position, "a count out of range");
@@ -189,7 +192,10 @@ public final class ByteReader {
         return copy;
     }
 
-    /** Returns a view of the next {@code length} bytes, which have no length prefix. The view is valid as long as the input is. */
+    /**
+     * Returns a view of the next {@code length} bytes, which have no length prefix. The view is valid as long as the
+     * input is.
+     */
     public ByteBuffer getRawView(int length) {
         return bytes.slice(skip(length), length).order(ByteOrder.LITTLE_ENDIAN);
     }
@@ -236,7 +242,10 @@ public final class ByteReader {
         return getRawText(count(limitBytes, 1));
     }
 
-    /** Reads a list with a 4-byte count prefix. The count must be within the limit, and each element must take at least one byte. */
+    /**
+     * Reads a list with a 4-byte count prefix. The count must be within the limit, and each element must take at least
+     * one byte.
+     */
     public <T> List<T> getList(int limit, Function<ByteReader, T> element) {
         int count = count(limit, 1);
         List<T> elements = new ArrayList<>(count);

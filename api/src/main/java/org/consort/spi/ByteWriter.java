@@ -13,8 +13,8 @@ import java.util.function.BiConsumer;
 import org.consort.MemberId;
 
 /**
- * Writes numbers, texts and bytes into a heap buffer that grows as needed. Numbers are little-endian. Each {@code put} method has a {@code get} method
- * in {@link ByteReader}. It is not thread-safe.
+ * Writes numbers, texts and bytes into a heap buffer that grows as needed. Numbers are little-endian. Each {@code put}
+ * method has a {@code get} method in {@link ByteReader}. It is not thread-safe.
  *
  * <p>To send payloads without copying them, use a {@link Frame}.
  */
@@ -94,7 +94,10 @@ public final class ByteWriter {
         return putInt(source.remaining()).putRaw(source);
     }
 
-    /** Appends a length in 4 bytes, and a text in UTF-8. An unpaired surrogate becomes {@code ?}; see {@link Utf8} for texts of users. */
+    /**
+     * Appends a length in 4 bytes, and a text in UTF-8. An unpaired surrogate becomes {@code ?}; see {@link Utf8} for
+     * texts of users.
+     */
     public ByteWriter putText(String value) {
         return putBytes(value.getBytes(StandardCharsets.UTF_8));
     }
@@ -138,15 +141,18 @@ public final class ByteWriter {
         return Arrays.copyOf(bytes.array(), bytes.position());
     }
 
-    /** Writes the bytes written so far to a stream, and empties this writer. Views from {@link #buffer} become invalid. */
+    /**
+     * Writes the bytes written so far to a stream, and empties this writer. Views from {@link #buffer} become invalid.
+     */
     public void drainTo(OutputStream out) throws IOException {
         out.write(bytes.array(), 0, bytes.position());
         bytes.clear();
     }
 
     /**
-     * The writer's own buffer, with room for at least this many more bytes. It is for types that can only copy themselves into a {@link ByteBuffer}.
-     * What is put at its position is appended. The buffer is valid until the next call of this writer.
+     * The writer's own buffer, with room for at least this many more bytes. It is for types that can only copy
+     * themselves into a {@link ByteBuffer}. What is put at its position is appended. The buffer is valid until the next
+     * call of this writer.
      */
     public ByteBuffer room(int moreBytes) {
         if (bytes.remaining() < moreBytes) {

@@ -7,9 +7,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A future that completes on a group's callback thread. A callback that waited for it would wait forever, and block all other callbacks of the group.
- * So {@link #join} and {@link #get} throw on that thread, as do those of the futures that depend on this one. They also throw on every
- * {@linkplain ThreadRole#EVENT_LOOP event loop}, because groups share these threads. Other threads wait as {@link Blocking} does.
+ * A future that completes on a group's callback thread. A callback that waited for it would wait forever, and block all
+ * other callbacks of the group. So {@link #join} and {@link #get} throw on that thread, as do those of the futures that
+ * depend on this one. They also throw on every {@linkplain ThreadRole#EVENT_LOOP event loop}, because groups share
+ * these threads. Other threads wait as {@link Blocking} does.
  */
 public class CallbackFuture<T> extends CompletableFuture<T> {
 
@@ -34,14 +35,20 @@ public class CallbackFuture<T> extends CompletableFuture<T> {
         this(other instanceof CallbackFuture<?> guarded ? guarded.beforeWaiting : CallbackFuture::refuseCallbacks);
     }
 
-    /** Like {@link #failedFuture}, but no callback may wait for a future that depends on the result, such as that of a retry. */
+    /**
+     * Like {@link #failedFuture}, but no callback may wait for a future that depends on the result, such as that of a
+     * retry.
+     */
     public static <T> CompletableFuture<T> failed(Throwable failure) {
         CompletableFuture<T> failed = new CallbackFuture<>();
         failed.completeExceptionally(failure);
         return failed;
     }
 
-    /** Returns a {@linkplain #copy copy}, because the JDK's minimal stage converts to a future that lets every thread wait. */
+    /**
+     * Returns a {@linkplain #copy copy}, because the JDK's minimal stage converts to a future that lets every thread
+     * wait.
+     */
     @Override
     public CompletionStage<T> minimalCompletionStage() {
         return copy();

@@ -11,8 +11,8 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface ClientScope {
 
     /**
-     * Sends a request when the user has ended and its own calls are refused, unless the registration is closed first. The request is repeated
-     * until it is answered, or this member leaves or rejoins.
+     * Sends a request when the user has ended and its own calls are refused, unless the registration is closed first.
+     * The request is repeated until it is answered, or this member leaves or rejoins.
      *
      * @param request gets the node's own group. It must be idempotent, and must not block
      */

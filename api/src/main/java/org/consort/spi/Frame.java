@@ -5,10 +5,12 @@ import java.util.Map;
 import org.consort.MemberId;
 
 /**
- * An outgoing frame. It consists of small fields, which are copied into it, and of ranges of slabs, which are not copied.
+ * An outgoing frame. It consists of small fields, which are copied into it, and of ranges of slabs, which are not
+ * copied.
  *
- * <p>A frame is reusable: its owner fills it, offers it to a transport, and clears it. During the offer the transport copies the bytes or retains the
- * slabs. The frame itself does not retain its slabs, so the owner must hold them during the offer.
+ * <p>A frame is reusable: its owner fills it, offers it to a transport, and clears it. During the offer the transport
+ * copies the bytes or retains the slabs. The frame itself does not retain its slabs, so the owner must hold them during
+ * the offer.
  */
 public final class Frame {
 
@@ -127,8 +129,9 @@ public final class Frame {
     }
 
     /**
-     * The bytes of the fields: those of {@code [fieldEnd(r - 1), fieldEnd(r))} come before range {@code r}, and those from the last {@code fieldEnd}
-     * to {@link #fieldPosition} after all ranges. The buffer is shared: use absolute positions only.
+     * The bytes of the fields: those of {@code [fieldEnd(r - 1), fieldEnd(r))} come before range {@code r}, and those
+     * from the last {@code fieldEnd} to {@link #fieldPosition} after all ranges. The buffer is shared: use absolute
+     * positions only.
      */
     public ByteBuffer fields() {
         return fields.bytes();

@@ -1,7 +1,8 @@
 package org.consort.spi;
 
 /**
- * Thrown when bytes can't be decoded. A peer can send anything, so this is expected, and the exception has no stack trace.
+ * Thrown when bytes can't be decoded. A peer can send anything, so this is expected, and the exception has no stack
+ * trace.
  *
  * <p>If a protocol throws it for a frame, the host counts and reports the frame, and ignores it.
  */

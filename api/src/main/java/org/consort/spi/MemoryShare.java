@@ -1,8 +1,8 @@
 package org.consort.spi;
 
 /**
- * The parts into which a node divides its heap. All groups of the node share each part, and together the parts are smaller than the heap.
- * See {@code docs/operations/memory-budget.md}.
+ * The parts into which a node divides its heap. All groups of the node share each part, and together the parts are
+ * smaller than the heap. See {@code docs/operations/memory-budget.md}.
  */
 public enum MemoryShare {
     /** The replicated state: rows, regions and jars. */

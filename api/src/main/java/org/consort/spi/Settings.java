@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.consort.internal.NameSuggestions;
 
 /**
- * The named settings of a module. Values are strings, and are checked for type and range when they are read. The error for an unknown name
- * suggests the most similar known one. Immutable.
+ * The named settings of a module. Values are strings, and are checked for type and range when they are read. The error
+ * for an unknown name suggests the most similar known one. Immutable.
  */
 public final class Settings {
 
@@ -128,8 +128,8 @@ public final class Settings {
     }
 
     /**
-     * Returns an enum setting, or the default if it is not set. Constants are written in lower case with dashes, for example
-     * {@code last-survivor}.
+     * Returns an enum setting, or the default if it is not set. Constants are written in lower case with dashes, for
+     * example {@code last-survivor}.
      *
      * @throws IllegalArgumentException if there is no such constant
      */

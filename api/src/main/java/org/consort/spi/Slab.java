@@ -5,11 +5,12 @@ import java.nio.ByteOrder;
 import java.util.function.Consumer;
 
 /**
- * A reference-counted piece of memory, which several holders share without copying. It is freed when the last holder releases it.
+ * A reference-counted piece of memory, which several holders share without copying. It is freed when the last holder
+ * releases it.
  *
- * <p>A slab that is passed to a callback is borrowed for the call. To keep some of its bytes, {@link #retain} it, remember offset and length, and
- * {@link #release} it once. The creator of a slab holds it once. The count is not synchronized: a slab must only be used by one thread at a time, the
- * group's thread.
+ * <p>A slab that is passed to a callback is borrowed for the call. To keep some of its bytes, {@link #retain} it,
+ * remember offset and length, and {@link #release} it once. The creator of a slab holds it once. The count is not
+ * synchronized: a slab must only be used by one thread at a time, the group's thread.
  *
  * <p>Multi-byte numbers in Consort's frames are little-endian, and so is {@link #bytes}.
  */
@@ -47,7 +48,8 @@ public final class Slab {
     }
 
     /**
-     * The memory. It is shared: use absolute positions or {@link #slice}, and never change position, limit or byte order.
+     * The memory. It is shared: use absolute positions or {@link #slice}, and never change position, limit or byte
+     * order.
      *
      * @throws IllegalStateException if it was freed
      */

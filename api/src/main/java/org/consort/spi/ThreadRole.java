@@ -2,7 +2,9 @@ package org.consort.spi;
 
 import org.jspecify.annotations.Nullable;
 
-/** Marks the threads that Consort needs to complete futures, so that a {@link CallbackFuture} can refuse to block them. */
+/**
+ * Marks the threads that Consort needs to complete futures, so that a {@link CallbackFuture} can refuse to block them.
+ */
 public enum ThreadRole {
     /** Runs a callback of a group. */
     CALLBACK,

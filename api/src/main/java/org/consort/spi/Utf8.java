@@ -3,8 +3,8 @@ package org.consort.spi;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Encodes user-supplied strings without loss. {@link String#getBytes} replaces an unpaired surrogate with {@code ?}, which makes different
- * strings equal.
+ * Encodes user-supplied strings without loss. {@link String#getBytes} replaces an unpaired surrogate with {@code ?},
+ * which makes different strings equal.
  */
 public final class Utf8 {
 

@@ -12,12 +12,12 @@ import org.consort.Receipt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The future that a model returns to its users. It is a view of the future of an {@link Outcome}: it completes with the result, or
- * exceptionally with a {@link ConsortException}.
+ * The future that a model returns to its users. It is a view of the future of an {@link Outcome}: it completes with the
+ * result, or exceptionally with a {@link ConsortException}.
  *
- * <p>A user who cancels or completes the view completes the future behind it. That future alone decides any race, so a model always knows
- * whether the user has received a result, such as a lock. {@link #obtrudeValue} and {@link #obtrudeException} could discard that result, so
- * they throw {@link UnsupportedOperationException}.
+ * <p>A user who cancels or completes the view completes the future behind it. That future alone decides any race, so a
+ * model always knows whether the user has received a result, such as a lock. {@link #obtrudeValue} and
+ * {@link #obtrudeException} could discard that result, so they throw {@link UnsupportedOperationException}.
  */
 public final class ValueFuture<T> extends CallbackFuture<T> implements Outcome.Source<T> {
 
@@ -78,7 +78,10 @@ public final class ValueFuture<T> extends CallbackFuture<T> implements Outcome.S
                 "the result of a request can't be overwritten: use completeExceptionally");
     }
 
-    /** The stages of the outcome may run before the one that updates this view, so this catches up. {@link #join} and {@link #get} call it too. */
+    /**
+     * The stages of the outcome may run before the one that updates this view, so this catches up. {@link #join} and
+     * {@link #get} call it too.
+     */
     @Override
     public boolean isDone() {
         if (!super.isDone() && outcome.isDone()) {

@@ -1,10 +1,11 @@
 package org.consort.spi;
 
 /**
- * The version of the messages that a module exchanges with the same module at other members: frames of a protocol, or entries and snapshots of a
- * model. Versions with the same major number are compatible in both directions, so that bundles can be updated node by node. A model uses what a minor number
- * adds only when the group's {@linkplain org.consort.VersionLevel version level} has reached that number. A protocol has no level, so it may only add
- * things that older versions can safely ignore.
+ * The version of the messages that a module exchanges with the same module at other members: frames of a protocol, or
+ * entries and snapshots of a model. Versions with the same major number are compatible in both directions, so that
+ * bundles can be updated node by node. A model uses what a minor number adds only when the group's
+ * {@linkplain org.consort.VersionLevel version level} has reached that number. A protocol has no level, so it may only
+ * add things that older versions can safely ignore.
  *
  * @param major versions with different numbers are incompatible
  * @param minor grows with each addition

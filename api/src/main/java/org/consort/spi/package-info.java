@@ -1,6 +1,6 @@
 /**
- * Types that all kinds of modules use: reference-counted memory, frames that are composed without copying, and settings with helpful error messages.
- * All of this must be used on the group's thread, unless a type says otherwise.
+ * Types that all kinds of modules use: reference-counted memory, frames that are composed without copying, and settings
+ * with helpful error messages. All of this must be used on the group's thread, unless a type says otherwise.
  *
  * <p>Start with {@link org.consort.spi.Slab}.
  */

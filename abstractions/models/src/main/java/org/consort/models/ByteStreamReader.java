@@ -9,8 +9,8 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
 
 /**
- * Reads an untrusted stream in pieces, for {@link ByteReader}. It allocates memory as bytes arrive, whatever length was announced. It throws
- * {@link MalformedException} if the bytes are invalid or end too soon.
+ * Reads an untrusted stream in pieces, for {@link ByteReader}. It allocates memory as bytes arrive, whatever length was
+ * announced. It throws {@link MalformedException} if the bytes are invalid or end too soon.
  */
 public final class ByteStreamReader {
 
@@ -28,7 +28,10 @@ public final class ByteStreamReader {
         this.in = in;
     }
 
-    /** A reader of the next small fields, which have this many bytes together, at most 64. It is valid until the next call. */
+    /**
+     * A reader of the next small fields, which have this many bytes together, at most 64. It is valid until the next
+     * call.
+     */
     public ByteReader fields(int length) throws IOException {
         getRaw(fields.array(), length);
         return ByteReader.of(fields.limit(length));

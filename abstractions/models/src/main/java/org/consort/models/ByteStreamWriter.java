@@ -5,7 +5,10 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import org.consort.spi.ByteWriter;
 
-/** Writes to a stream through a {@link ByteWriter}, so that large data is never in memory twice. {@link ByteStreamReader} reads it. */
+/**
+ * Writes to a stream through a {@link ByteWriter}, so that large data is never in memory twice.
+ * {@link ByteStreamReader} reads it.
+ */
 public final class ByteStreamWriter {
 
     private static final int FIRST_BYTES = 64;

@@ -3,7 +3,10 @@ package org.consort.models;
 import java.nio.ByteBuffer;
 import org.consort.ErrorCode;
 
-/** A state machine refuses a request before it has changed anything. This is an expected outcome, so the exception has no stack trace. */
+/**
+ * A state machine refuses a request before it has changed anything. This is an expected outcome, so the exception has
+ * no stack trace.
+ */
 public final class DeclinedException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -7,8 +7,8 @@ import org.consort.spi.model.Entry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node keeps for a model across the incarnations of its member. It connects the one API object with the state machine that serves now. Each
- * model adds what its users have registered. Thread-safe.
+ * What a node keeps for a model across the incarnations of its member. It connects the one API object with the state
+ * machine that serves now. Each model adds what its users have registered. Thread-safe.
  *
  * @param <M> the model's state machine
  * @param <C> the model's counters
@@ -18,7 +18,10 @@ public abstract class ModelRegistry<M extends ModelStateMachine<?>, C extends Mo
     private final AtomicReference<@Nullable M> serving = new AtomicReference<>();
     private final C counters;
     private volatile @Nullable M visible;
-    /** The last log index that users could see. Unknown at first, since an earlier process may have shown any. Group's thread. */
+    /**
+     * The last log index that users could see. Unknown at first, since an earlier process may have shown any. Group's
+     * thread.
+     */
     private long visibleIndex = Long.MAX_VALUE;
 
     /** Creates a registry without a state machine. */
@@ -40,8 +43,9 @@ public abstract class ModelRegistry<M extends ModelStateMachine<?>, C extends Mo
     }
 
     /**
-     * The state machine whose state users may see; empty before the node has joined. A node that recovers or rejoins may replay the log from an
-     * older state. Until that is over, the previous state machine stays visible, so nothing goes back.
+     * The state machine whose state users may see; empty before the node has joined. A node that recovers or rejoins
+     * may replay the log from an older state. Until that is over, the previous state machine stays visible, so nothing
+     * goes back.
      */
     public final Optional<M> visible() {
         return Optional.ofNullable(visible);
@@ -57,7 +61,10 @@ public abstract class ModelRegistry<M extends ModelStateMachine<?>, C extends Mo
         return entry.index() > visibleIndex && show(machine, entry.index());
     }
 
-    /** The same for a view. One that contains the machine's member has the group's state, even if the group has lost entries. */
+    /**
+     * The same for a view. One that contains the machine's member has the group's state, even if the group has lost
+     * entries.
+     */
     public final boolean reaches(M machine, View view) {
         // A machine's first view may be much older than its state.
         long index = Math.max(view.index(), machine.context().appliedIndex());

@@ -18,10 +18,11 @@ import org.consort.spi.model.StateMachineContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a state machine that is the same in all models. It turns refused and malformed requests into responses, and it passes a restored state
- * from the thread that read it to the group's thread.
+ * The part of a state machine that is the same in all models. It turns refused and malformed requests into responses,
+ * and it passes a restored state from the thread that read it to the group's thread.
  *
- * <p>A subclass must call {@link #enter} first in the other methods that the host calls on the group's thread, such as {@link #viewChanged}.
+ * <p>A subclass must call {@link #enter} first in the other methods that the host calls on the group's thread, such as
+ * {@link #viewChanged}.
  *
  * @param <S> the state as it is read from a snapshot
  */
@@ -77,7 +78,9 @@ public abstract class ModelStateMachine<S> implements StateMachine {
         continueWith(read(in));
     }
 
-    /** Replaces the state before the next event. A subclass that supports handover calls this from {@link #takeOver}. */
+    /**
+     * Replaces the state before the next event. A subclass that supports handover calls this from {@link #takeOver}.
+     */
     protected final void continueWith(S state) {
         restored.set(state);
     }

@@ -5,7 +5,10 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
-/** Checks and encodes the names of tables, regions, barriers, agreements and services. A name is encoded as its length in 1 byte, and ASCII. */
+/**
+ * Checks and encodes the names of tables, regions, barriers, agreements and services. A name is encoded as its length
+ * in 1 byte, and ASCII.
+ */
 public final class Names {
 
     /** Maximum length of a name, in characters and in bytes. */

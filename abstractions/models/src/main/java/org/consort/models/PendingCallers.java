@@ -6,8 +6,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Callers at this node whose request is on its way to the log. The entry carries a token, with which the state machine takes over the caller. If the
- * entry is not applied, the API object takes the caller instead. Exactly one of them gets it. Thread-safe.
+ * Callers at this node whose request is on its way to the log. The entry carries a token, with which the state machine
+ * takes over the caller. If the entry is not applied, the API object takes the caller instead. Exactly one of them gets
+ * it. Thread-safe.
  *
  * @param <T> what represents a caller, usually its future
  */

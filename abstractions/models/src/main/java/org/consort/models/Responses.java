@@ -9,8 +9,8 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * Encodes the responses of state machines to submitters, and turns them into outcomes for users. The first byte is the kind of response. An empty
- * response means success. A model may add kinds from {@link #FIRST_OWN_KIND} on.
+ * Encodes the responses of state machines to submitters, and turns them into outcomes for users. The first byte is the
+ * kind of response. An empty response means success. A model may add kinds from {@link #FIRST_OWN_KIND} on.
  */
 public final class Responses {
 

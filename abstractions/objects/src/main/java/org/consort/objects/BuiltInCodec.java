@@ -39,7 +39,10 @@ record BuiltInCodec<T>(Class<T> type, PlainEncoding encoding) implements Codec<T
         return new BuiltInCodec<>((Class<T>) MethodType.methodType(type).wrap().returnType(), encoding);
     }
 
-    /** A key is found by its bytes. So its type must not evolve, or the entries of the other version would seem to be absent. */
+    /**
+     * A key is found by its bytes. So its type must not evolve, or the entries of the other version would seem to be
+     * absent.
+     */
     static <T> Codec<T> forKeys(Codec<T> codec) {
         return codec instanceof BuiltInCodec<T> builtIn ? of(builtIn.type, KEYS) : codec;
     }

@@ -9,8 +9,8 @@ import org.consort.Registration;
 import org.consort.spi.replication.ValueEncoding;
 
 /**
- * Converts values to bytes and back. All members must use the same codec for an object. A codec must be thread-safe. It must encode equal values
- * as equal bytes if they are keys of a map.
+ * Converts values to bytes and back. All members must use the same codec for an object. A codec must be thread-safe. It
+ * must encode equal values as equal bytes if they are keys of a map.
  *
  * @param <T> the type of the values
  */
@@ -23,14 +23,15 @@ public interface Codec<T> {
     T decode(byte[] bytes);
 
     /**
-     * Returns the built-in codec of a type. Strings are stored as UTF-8, and byte arrays as they are. Numbers, enums, records, arrays,
-     * {@link UUID} and the values of {@code java.time} use the encoding of replicated services. Records may also contain optionals, lists, sets and
-     * maps. The bytes never name a class.
+     * Returns the built-in codec of a type. Strings are stored as UTF-8, and byte arrays as they are. Numbers, enums,
+     * records, arrays, {@link UUID} and the values of {@code java.time} use the encoding of replicated services.
+     * Records may also contain optionals, lists, sets and maps. The bytes never name a class.
      *
-     * <p>A record may be renamed, and may reorder, gain and lose components. Unknown components are ignored. Missing ones are empty if they are optionals,
-     * lists, sets, maps or arrays, and otherwise zero or null. Decoding throws {@link IllegalArgumentException}, which names the record, if the type of a
-     * component has changed or no component is left. It also throws for a value of another type, such as a {@code Long} that is read as a {@code Double}.
-     * The keys of a map can't gain or lose components.
+     * <p>A record may be renamed, and may reorder, gain and lose components. Unknown components are ignored. Missing
+     * ones are empty if they are optionals, lists, sets, maps or arrays, and otherwise zero or null. Decoding throws
+     * {@link IllegalArgumentException}, which names the record, if the type of a component has changed or no component
+     * is left. It also throws for a value of another type, such as a {@code Long} that is read as a {@code Double}. The
+     * keys of a map can't gain or lose components.
      *
      * @throws IllegalArgumentException if the type is not supported
      */
@@ -39,9 +40,10 @@ public interface Codec<T> {
     }
 
     /**
-     * Lets the maps, queues and topics of a group use an encoding for the types that the {@linkplain #of(Class) built-in codecs} lack, also within records.
-     * It applies to objects that are created with a class until the registration is closed, and never to keys. It replaces an earlier one. The Spring Boot
-     * starter registers the application's Jackson mapper.
+     * Lets the maps, queues and topics of a group use an encoding for the types that the {@linkplain #of(Class)
+     * built-in codecs} lack, also within records. It applies to objects that are created with a class until the
+     * registration is closed, and never to keys. It replaces an earlier one. The Spring Boot starter registers the
+     * application's Jackson mapper.
      */
     static Registration registerFallback(Group group, ValueEncoding encoding) {
         return BuiltInCodec.registerFallback(group, encoding);

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import org.consort.spi.Blocking;
 
 /**
- * How long a call may wait. For an interruptible call, an interrupt ends the wait as a timeout does, and the flag stays set. So only public
- * methods deal with {@link InterruptedException}; see {@link #orInterrupted}.
+ * How long a call may wait. For an interruptible call, an interrupt ends the wait as a timeout does, and the flag stays
+ * set. So only public methods deal with {@link InterruptedException}; see {@link #orInterrupted}.
  */
 record Deadline(long startNanos, long limitNanos, boolean isInterruptible) {
 

@@ -12,8 +12,9 @@ import org.consort.database.Transaction;
 /**
  * Lets threads wait until members of a group have counted down a number of times, like a {@link CountDownLatch}.
  *
- * <p>The group stores how often the latch was counted down, so no member has to initialize it. A member that dies before it counts down is not
- * noticed: wait with a timeout. The {@linkplain org.consort.objects package} describes threads, timeouts and errors.
+ * <p>The group stores how often the latch was counted down, so no member has to initialize it. A member that dies
+ * before it counts down is not noticed: wait with a timeout. The {@linkplain org.consort.objects package} describes
+ * threads, timeouts and errors.
  */
 public final class DistributedCountDownLatch {
 
@@ -71,7 +72,10 @@ public final class DistributedCountDownLatch {
         return Deadline.orInterrupted(isOpen).isPresent();
     }
 
-    /** Resets the latch to its full count, and frees its memory. Call it only after all waiters have passed, since the others would wait again. */
+    /**
+     * Resets the latch to its full count, and frees its memory. Call it only after all waiters have passed, since the
+     * others would wait again.
+     */
     public void delete() {
         table.commit(Transaction.builder().delete(table.name(), key));
     }

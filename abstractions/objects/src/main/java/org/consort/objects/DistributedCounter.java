@@ -21,7 +21,8 @@ import org.consort.spi.Blocking;
  * A linearizable {@code long} that all members of a group share, like an {@link AtomicLong}. It starts at 0.
  *
  * <p>Each update takes a round trip. If you only need unique numbers, an {@link IdGenerator} is much faster. An update
- * that would overflow throws {@link RejectedException}. The {@linkplain org.consort.objects package} describes threads and other errors.
+ * that would overflow throws {@link RejectedException}. The {@linkplain org.consort.objects package} describes threads
+ * and other errors.
  */
 public final class DistributedCounter {
 

@@ -11,9 +11,10 @@ import org.consort.database.Key;
 import org.consort.database.LockRequest;
 
 /**
- * A lock across all members of a group, whose holder may still believe that it owns the lock after it was paused past its {@link Lease}. The
- * group grants the lock to one owner at a time, and rejects the {@linkplain DistributedMap#fencedBy fenced} writes of an earlier owner. Give the
- * {@link #fencingToken} to other resources, so that they can do the same.
+ * A lock across all members of a group, whose holder may still believe that it owns the lock after it was paused past
+ * its {@link Lease}. The group grants the lock to one owner at a time, and rejects the
+ * {@linkplain DistributedMap#fencedBy fenced} writes of an earlier owner. Give the {@link #fencingToken} to other
+ * resources, so that they can do the same.
  *
  * <pre>{@code
  * Lock lock = DistributedLock.of(group, "invoice-42");
@@ -22,13 +23,14 @@ import org.consort.database.LockRequest;
  * }
  * }</pre>
  *
- * <p>The lock belongs to a thread, and is reentrant. It is fair: waiting threads get it in the order of the group's log, but a thread
- * queues again if its member rejoins or updates the database's bundle. It is released when its
- * member crashes, leaves or is excluded, but not when its thread ends. Deadlocks between locks are not detected. A group has at most 16,384 locks
- * that are held or waited for.
+ * <p>The lock belongs to a thread, and is reentrant. It is fair: waiting threads get it in the order of the group's
+ * log, but a thread queues again if its member rejoins or updates the database's bundle. It is released when its member
+ * crashes, leaves or is excluded, but not when its thread ends. Deadlocks between locks are not detected. A group has
+ * at most 16,384 locks that are held or waited for.
  *
- * <p>After the lease is lost, {@link #unlock} and attempts to lock again throw {@link LockLostException}, until the thread has unlocked as often as
- * it had locked. The {@linkplain org.consort.objects package} describes threads, timeouts and other errors.
+ * <p>After the lease is lost, {@link #unlock} and attempts to lock again throw {@link LockLostException}, until the
+ * thread has unlocked as often as it had locked. The {@linkplain org.consort.objects package} describes threads,
+ * timeouts and other errors.
  */
 public final class DistributedLock implements Lock {
 
@@ -47,7 +49,9 @@ public final class DistributedLock implements Lock {
         this.id = new Id(group, Table.key(name), isExclusive);
     }
 
-    /** Returns the lock of this name. It is also the write lock of the {@link DistributedReadWriteLock} of this name. */
+    /**
+     * Returns the lock of this name. It is also the write lock of the {@link DistributedReadWriteLock} of this name.
+     */
     public static DistributedLock of(Group group, String name) {
         return new DistributedLock(group, name, true);
     }
@@ -60,11 +64,13 @@ public final class DistributedLock implements Lock {
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
-        Deadline.orInterrupted(acquire(Deadline.interruptible(Long.MAX_VALUE)))
-                .orElseThrow();
+        Deadline.orInterrupted(acquire(Deadline.interruptible(Long.MAX_VALUE))).orElseThrow();
     }
 
-    /** Acquires the lock if it is free and nobody waits for it. Returns false if the group does not answer within a second. */
+    /**
+     * Acquires the lock if it is free and nobody waits for it. Returns false if the group does not answer within a
+     * second.
+     */
     @Override
     public boolean tryLock() {
         return acquire(Deadline.uninterruptible(0)).isPresent();
@@ -105,8 +111,8 @@ public final class DistributedLock implements Lock {
     }
 
     /**
-     * Releases the lock, once it is called as often as the thread has locked. Waits until others can acquire the lock. If the group does not answer
-     * within the time of a lease, the release continues in the background.
+     * Releases the lock, once it is called as often as the thread has locked. Waits until others can acquire the lock.
+     * If the group does not answer within the time of a lease, the release continues in the background.
      *
      * @throws LockLostException if this node knows that the lease was lost before this call. The call still counts
      * @throws IllegalMonitorStateException if this thread has not locked it

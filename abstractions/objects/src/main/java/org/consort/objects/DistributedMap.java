@@ -47,18 +47,19 @@ import org.jspecify.annotations.Nullable;
  * prices.put("tea", 250L);
  * }</pre>
  *
- * <p><b>Reads</b> send no message. They see every write that has completed on this member, but may lag behind other members, for as long as this
- * one is cut off. {@link #getLinearizable} does not lag. Iterators are weakly consistent, and values are copies.
+ * <p><b>Reads</b> send no message. They see every write that has completed on this member, but may lag behind other
+ * members, for as long as this one is cut off. {@link #getLinearizable} does not lag. Iterators are weakly consistent,
+ * and values are copies.
  *
- * <p><b>Writes</b> are one entry of the log each. {@code compute} and {@code merge} call their function on the caller's thread. After a
- * conflict, the writers of that key take turns, and the function runs again. It must not write that key.
- * {@code computeIfAbsent} trusts a local read that finds the key. Bulk operations are not atomic. If the codec can't decode the previous value,
- * {@code put}, {@code replace} and {@code remove} throw after they have written.
+ * <p><b>Writes</b> are one entry of the log each. {@code compute} and {@code merge} call their function on the caller's
+ * thread. After a conflict, the writers of that key take turns, and the function runs again. It must not write that
+ * key. {@code computeIfAbsent} trusts a local read that finds the key. Bulk operations are not atomic. If the codec
+ * can't decode the previous value, {@code put}, {@code replace} and {@code remove} throw after they have written.
  *
- * <p>Keys are compared by their encoded bytes. Values are decoded, and match if they are equal or encode alike, so a class needs no {@code equals}. Neither may be null.
- * A key has at most 8,191 bytes, and a value 1.5 MiB. The map is the
- * table {@code map.NAME} of the {@link Database}, whose limits apply: by default 1 GiB per map, and 1,024 tables ({@link Database#drop} frees one). The
- * {@linkplain org.consort.objects package} describes threads and errors.
+ * <p>Keys are compared by their encoded bytes. Values are decoded, and match if they are equal or encode alike, so a
+ * class needs no {@code equals}. Neither may be null. A key has at most 8,191 bytes, and a value 1.5 MiB. The map is
+ * the table {@code map.NAME} of the {@link Database}, whose limits apply: by default 1 GiB per map, and 1,024 tables
+ * ({@link Database#drop} frees one). The {@linkplain org.consort.objects package} describes threads and errors.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values
@@ -93,8 +94,8 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         }
 
         /**
-         * Changes may have been missed, because the listener or its member was too far behind. The gap is also logged. Read the map again if you
-         * keep a copy of it.
+         * Changes may have been missed, because the listener or its member was too far behind. The gap is also logged.
+         * Read the map again if you keep a copy of it.
          */
         default void missed() {}
     }
@@ -132,8 +133,9 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     }
 
     /**
-     * Returns a view of this map whose writes expire. An entry is never removed early. It is removed 100 to 400 ms late, plus about 1 %.
-     * An outage counts: entries that expire during one are removed right after it. A later write replaces the time to live.
+     * Returns a view of this map whose writes expire. An entry is never removed early. It is removed 100 to 400 ms
+     * late, plus about 1 %. An outage counts: entries that expire during one are removed right after it. A later write
+     * replaces the time to live.
      *
      * @param time from 1 ms to ten years; a write with another time throws {@link IllegalArgumentException}
      */
@@ -142,8 +144,9 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     }
 
     /**
-     * Returns a view of this map whose writes succeed only while the lease is valid and the group has not released it. Later ones throw {@link RejectedException}
-     * with {@link DatabaseError#STALE_TOKEN}. So no write of a holder is ordered after the grant to the next one.
+     * Returns a view of this map whose writes succeed only while the lease is valid and the group has not released it.
+     * Later ones throw {@link RejectedException} with {@link DatabaseError#STALE_TOKEN}. So no write of a holder is
+     * ordered after the grant to the next one.
      *
      * @throws IllegalArgumentException if the lease is from a group with another name
      */
@@ -162,7 +165,10 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         return new DistributedMap<>(guarded, keys, values, timeToLive, Optional.of(lease));
     }
 
-    /** Calls a listener for each later change, until the registration is closed. It may also get changes that this member had not applied yet. */
+    /**
+     * Calls a listener for each later change, until the registration is closed. It may also get changes that this
+     * member had not applied yet.
+     */
     public Registration listen(Listener<? super K, V> listener) {
         requireNonNull(listener, "listener");
         Consumer<RowEvent> events = event -> {

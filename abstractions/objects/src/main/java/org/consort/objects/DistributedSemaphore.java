@@ -15,10 +15,10 @@ import org.consort.database.Key;
  * }
  * }</pre>
  *
- * <p>A permit belongs to a member, and any thread may close it. It returns to the semaphore when its member crashes, leaves or is excluded. It can
- * be lost in the same ways as a {@link Lease}, so a paused holder may exceed the limit. Members take turns, and so do the waiting threads of a member.
- * All semaphores of a group can have 16,384 permits in use. The
- * {@linkplain org.consort.objects package} describes threads, timeouts and errors.
+ * <p>A permit belongs to a member, and any thread may close it. It returns to the semaphore when its member crashes,
+ * leaves or is excluded. It can be lost in the same ways as a {@link Lease}, so a paused holder may exceed the limit.
+ * Members take turns, and so do the waiting threads of a member. All semaphores of a group can have 16,384 permits in
+ * use. The {@linkplain org.consort.objects package} describes threads, timeouts and errors.
  */
 public final class DistributedSemaphore {
 
@@ -40,7 +40,8 @@ public final class DistributedSemaphore {
     /**
      * Returns the semaphore of this name.
      *
-     * @param permits from 1 to 10,000. It is not stored: each caller applies its own number, so use the same one everywhere
+     * @param permits from 1 to 10,000. It is not stored: each caller applies its own number, so use the same one
+     *     everywhere
      */
     public static DistributedSemaphore of(Group group, String name, int permits) {
         if (permits < 1 || permits > PERMIT_LIMIT) {
@@ -55,7 +56,10 @@ public final class DistributedSemaphore {
                 .orElseThrow();
     }
 
-    /** Acquires a permit, or returns empty after the timeout. With a timeout of zero, it takes only a permit that is free and that nobody waits for. */
+    /**
+     * Acquires a permit, or returns empty after the timeout. With a timeout of zero, it takes only a permit that is
+     * free and that nobody waits for.
+     */
     public Optional<Permit> tryAcquire(Duration timeout) throws InterruptedException {
 
         Deadline deadline = Deadline.interruptible(timeout);
@@ -94,7 +98,10 @@ public final class DistributedSemaphore {
             hold.onLost(listener);
         }
 
-        /** Returns the permit, and waits as {@link DistributedLock#unlock} does. Has no effect if the permit is closed or lost. */
+        /**
+         * Returns the permit, and waits as {@link DistributedLock#unlock} does. Has no effect if the permit is closed
+         * or lost.
+         */
         @Override
         public void close() {
             hold.release();

@@ -14,7 +14,10 @@ import org.consort.database.LockHandle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A lock or permit that this member holds. It ends once: it is released, or it is lost. Either way, the group is told to release it. */
+/**
+ * A lock or permit that this member holds. It ends once: it is released, or it is lost. Either way, the group is told
+ * to release it.
+ */
 final class Hold {
 
     private static final Logger LOG = LoggerFactory.getLogger(Hold.class);
@@ -71,7 +74,10 @@ final class Hold {
         }
     }
 
-    /** Tells the holder to stop because the node leaves, but keeps others out until it releases. Completes when the listeners have returned. */
+    /**
+     * Tells the holder to stop because the node leaves, but keeps others out until it releases. Completes when the
+     * listeners have returned.
+     */
     CompletableFuture<Void> revoke() {
         return end.complete(lost(LEAVING))
                 ? CompletableFuture.allOf(listenerCalls.toArray(CompletableFuture<?>[]::new))

@@ -40,10 +40,10 @@ import org.slf4j.LoggerFactory;
  * });
  * }</pre>
  *
- * <p>Candidates queue for a {@link DistributedLock fair lock}. When a node leaves the group, its candidates withdraw first, and their
- * tasks have {@code leave.grace.ms} to end. Leadership is a {@link Lease}, so a leader that was paused may still
- * run for a moment after its successor has started. {@linkplain DistributedMap#fencedBy Fence} the writes that must not overlap. This election has
- * nothing to do with the leader of the group's protocol.
+ * <p>Candidates queue for a {@link DistributedLock fair lock}. When a node leaves the group, its candidates withdraw
+ * first, and their tasks have {@code leave.grace.ms} to end. Leadership is a {@link Lease}, so a leader that was paused
+ * may still run for a moment after its successor has started. {@linkplain DistributedMap#fencedBy Fence} the writes
+ * that must not overlap. This election has nothing to do with the leader of the group's protocol.
  */
 public final class LeaderElection {
 
@@ -60,10 +60,12 @@ public final class LeaderElection {
     public interface Task {
 
         /**
-         * Runs when the candidate becomes leader, on the candidate's own daemon thread. The thread is interrupted when leadership is lost or the
-         * candidate withdraws; the task must then end. If the task returns earlier, the candidate remains leader.
+         * Runs when the candidate becomes leader, on the candidate's own daemon thread. The thread is interrupted when
+         * leadership is lost or the candidate withdraws; the task must then end. If the task returns earlier, the
+         * candidate remains leader.
          *
-         * @throws Exception to step down. The exception is logged, and the candidate enters the election again after a second
+         * @throws Exception to step down. The exception is logged, and the candidate enters the election again after a
+         *     second
          */
         void run(Lease lease) throws Exception;
     }
@@ -79,11 +81,12 @@ public final class LeaderElection {
     }
 
     /**
-     * Enters the election, and runs the task each time that this candidate becomes leader. Returns at once. A candidate that loses leadership enters
-     * again, until the node leaves the group.
+     * Enters the election, and runs the task each time that this candidate becomes leader. Returns at once. A candidate
+     * that loses leadership enters again, until the node leaves the group.
      *
-     * @return withdraws the candidate when it is closed. Closing interrupts the task, and waits until it has ended and another candidate can lead.
-     *     Closing does not wait in the task itself, in a callback of a group, or in an interrupted thread
+     * @return withdraws the candidate when it is closed. Closing interrupts the task, and waits until it has ended and
+     *     another candidate can lead. Closing does not wait in the task itself, in a callback of a group, or in an
+     *     interrupted thread
      * @throws org.consort.NotExecutedException if the node is leaving the group
      */
     public Registration run(Task task) {
@@ -96,8 +99,8 @@ public final class LeaderElection {
     }
 
     /**
-     * The leader as this member knows it, which may be out of date. Empty if there is none, if it is withdrawing, or if this member is not
-     * {@linkplain Group.State#ACTIVE active}. Sends no message.
+     * The leader as this member knows it, which may be out of date. Empty if there is none, if it is withdrawing, or if
+     * this member is not {@linkplain Group.State#ACTIVE active}. Sends no message.
      */
     public Optional<MemberId> leader() {
         if (table.session().group().state() != Group.State.ACTIVE) {
@@ -109,8 +112,8 @@ public final class LeaderElection {
     }
 
     /**
-     * Calls a listener with the current {@link #leader}, and again when that changes, until the registration is closed. The calls come one at a time.
-     * A slow listener skips leaders that have been replaced meanwhile.
+     * Calls a listener with the current {@link #leader}, and again when that changes, until the registration is closed.
+     * The calls come one at a time. A slow listener skips leaders that have been replaced meanwhile.
      */
     public Registration listen(Consumer<Optional<MemberId>> listener) {
         requireNonNull(listener, "listener");

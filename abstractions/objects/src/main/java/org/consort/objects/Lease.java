@@ -14,10 +14,10 @@ import org.consort.database.Transaction;
 /**
  * One grant of a {@link DistributedLock} or of leadership, with its fencing token. Thread-safe.
  *
- * <p>A lease is renewed automatically. It is lost when someone else releases its lock, when its member leaves or is excluded,
- * or when the group has not confirmed the membership for
- * three quarters of {@code suspicion.timeout.ms} (1.5 s by default). So a member that is cut off usually gives up before another takes over. This is
- * not guaranteed: a thread can be paused right after it has checked {@link #isValid}. Only fencing makes a late write harmless.
+ * <p>A lease is renewed automatically. It is lost when someone else releases its lock, when its member leaves or is
+ * excluded, or when the group has not confirmed the membership for three quarters of {@code suspicion.timeout.ms} (1.5
+ * s by default). So a member that is cut off usually gives up before another takes over. This is not guaranteed: a
+ * thread can be paused right after it has checked {@link #isValid}. Only fencing makes a late write harmless.
  */
 public final class Lease {
 
@@ -83,7 +83,8 @@ public final class Lease {
      * The fencing token. A later holder has a greater token. So a resource outside the group can reject every request
      * with a smaller token than one that it has seen.
      *
-     * <p>Tokens {@linkplain org.consort.database.Database#tokenBase keep rising} even if the group loses its state and is founded again.
+     * <p>Tokens {@linkplain org.consort.database.Database#tokenBase keep rising} even if the group loses its state and
+     * is founded again.
      */
     public long fencingToken() {
         return handle().token().index();
@@ -100,8 +101,8 @@ public final class Lease {
     }
 
     /**
-     * Calls a listener once, with the reason, if the lease is lost or has been lost. It is not called after a normal release. It may block, and does
-     * not wait behind the listeners of maps and topics.
+     * Calls a listener once, with the reason, if the lease is lost or has been lost. It is not called after a normal
+     * release. It may block, and does not wait behind the listeners of maps and topics.
      */
     public void onLost(Consumer<String> listener) {
         hold.onLost(listener);

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the application's listeners, which may block. It keeps to its usual number of threads while calls end. If hardly any ends, the
- * running ones may hang, or wait for queued ones. Then it adds threads, up to {@value #MAX_THREADS}. Thread-safe.
+ * Runs the application's listeners, which may block. It keeps to its usual number of threads while calls end. If hardly
+ * any ends, the running ones may hang, or wait for queued ones. Then it adds threads, up to {@value #MAX_THREADS}.
+ * Thread-safe.
  */
 final class ListenerPool {
 

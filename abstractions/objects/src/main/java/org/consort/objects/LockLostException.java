@@ -1,6 +1,9 @@
 package org.consort.objects;
 
-/** The thread had acquired a {@link DistributedLock}, but its {@link Lease} was lost. Another thread may have held the lock since then. */
+/**
+ * The thread had acquired a {@link DistributedLock}, but its {@link Lease} was lost. Another thread may have held the
+ * lock since then.
+ */
 public final class LockLostException extends IllegalMonitorStateException {
 
     private static final long serialVersionUID = 1L;

@@ -34,9 +34,10 @@ import org.slf4j.LoggerFactory;
 /**
  * What the objects of one group share on this node: blocking requests, and the lease of the membership.
  *
- * <p>The group releases what a member holds when it excludes that member. A member that is paused or cut off does not learn of that. So while it
- * holds anything, it asks for read points, which only a member gets. It gives up its holds if it has had no answer for three quarters of the
- * suspicion timeout, counted from the question. That is usually before the others exclude it. See ADR 50.
+ * <p>The group releases what a member holds when it excludes that member. A member that is paused or cut off does not
+ * learn of that. So while it holds anything, it asks for read points, which only a member gets. It gives up its holds
+ * if it has had no answer for three quarters of the suspicion timeout, counted from the question. That is usually
+ * before the others exclude it. See ADR 50.
  */
 final class Session {
 
@@ -105,7 +106,8 @@ final class Session {
     // Requests
 
     /**
-     * Sends a request, and repeats it while it is certainly not executed. At the deadline, it cancels the request, and the outcome is unknown.
+     * Sends a request, and repeats it while it is certainly not executed. At the deadline, it cancels the request, and
+     * the outcome is unknown.
      */
     <T> Outcome<T> send(Supplier<CompletableFuture<T>> request, Deadline deadline) {
         Threads.checkMayWait();
@@ -194,8 +196,8 @@ final class Session {
     }
 
     /**
-     * Sends a request that is safe to repeat, until the group has answered it or this node has left. Does not block. Nobody else would release what a
-     * live member holds.
+     * Sends a request that is safe to repeat, until the group has answered it or this node has left. Does not block.
+     * Nobody else would release what a live member holds.
      */
     CompletableFuture<Void> sendUntilAnswered(Supplier<CompletableFuture<?>> request) {
         CompletableFuture<Void> answered = new CompletableFuture<>();
@@ -216,7 +218,8 @@ final class Session {
     }
 
     /**
-     * Runs an action after those that other threads of this node have started with the same key. Returns empty if the deadline passes first.
+     * Runs an action after those that other threads of this node have started with the same key. Returns empty if the
+     * deadline passes first.
      */
     <T> Optional<T> inTurn(Object key, Deadline deadline, Supplier<Optional<T>> action) {
         Threads.checkMayWait();
@@ -245,7 +248,8 @@ final class Session {
     // The lease
 
     /**
-     * Starts to watch something that the group has granted. If the lease can't be confirmed, releases it and returns empty.
+     * Starts to watch something that the group has granted. If the lease can't be confirmed, releases it and returns
+     * empty.
      *
      * @param request when the granted request was sent, and by which incarnation
      */
@@ -305,7 +309,10 @@ final class Session {
         return System.nanoTime() - confirmedNanos.get() >= leaseNanos;
     }
 
-    /** Waits for a release, so that others find the thing free afterwards. If it takes longer than a lease, it continues in the background. */
+    /**
+     * Waits for a release, so that others find the thing free afterwards. If it takes longer than a lease, it continues
+     * in the background.
+     */
     void awaitRelease(CompletableFuture<Void> released) {
         if (Threads.mayWait()) {
             await(released, Deadline.uninterruptible(leaseNanos));

@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the events of a watch to a listener that may block. If the listener falls behind, further events are dropped. When it
- * has caught up, a new watch reads them from the database's history. So the queue is bounded, and a slow listener does not slow down the group.
+ * Passes the events of a watch to a listener that may block. If the listener falls behind, further events are dropped.
+ * When it has caught up, a new watch reads them from the database's history. So the queue is bounded, and a slow
+ * listener does not slow down the group.
  */
 final class Subscription implements Registration {
 

@@ -154,7 +154,10 @@ record Table(Session session, String name, Runnable beforeSubmit) {
         return session.readLocally(() -> database().get(name, key), deadline);
     }
 
-    /** Reads this node's replica lazily, in key order. It keeps no snapshot open, so later rows may be newer than earlier ones. */
+    /**
+     * Reads this node's replica lazily, in key order. It keeps no snapshot open, so later rows may be newer than
+     * earlier ones.
+     */
     Stream<Row> scan(KeyRange range, Deadline deadline) {
         return StreamSupport.stream(
                 Spliterators.spliteratorUnknownSize(rows(range, () -> deadline), Spliterator.ORDERED), false);
@@ -205,7 +208,10 @@ record Table(Session session, String name, Runnable beforeSubmit) {
         }
     }
 
-    /** Makes an attempt, and repeats it after each matching change of these rows until it has a result. Returns empty at the deadline. */
+    /**
+     * Makes an attempt, and repeats it after each matching change of these rows until it has a result. Returns empty at
+     * the deadline.
+     */
     <T> Optional<T> await(
             KeyRange range, Predicate<RowEvent> matches, Deadline deadline, Supplier<Optional<T>> attempt) {
         AtomicReference<CompletableFuture<Void>> change = new AtomicReference<>(new CompletableFuture<>());

@@ -28,7 +28,10 @@ final class Threads {
         TIMER.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Returns a task that starts again after an {@link OutOfMemoryError}, which another thread may have caused. For tasks that nobody else would restart. */
+    /**
+     * Returns a task that starts again after an {@link OutOfMemoryError}, which another thread may have caused. For
+     * tasks that nobody else would restart.
+     */
     static Runnable despiteFullHeap(Runnable task) {
         return () -> {
             while (true) {

@@ -12,9 +12,9 @@ import org.consort.database.Transaction;
 /**
  * Publishes messages to all subscribers in a group. Every subscriber gets them once, in the same order.
  *
- * <p>Messages are not kept for later subscribers. A subscriber that is slow, or whose member was excluded for a while, catches up from the
- * database's history: the last 65,536 writes or 64 MiB, of all tables. It never slows down publishers. If it falls further behind, it is told that it
- * has {@linkplain Subscriber#missed missed} messages.
+ * <p>Messages are not kept for later subscribers. A subscriber that is slow, or whose member was excluded for a while,
+ * catches up from the database's history: the last 65,536 writes or 64 MiB, of all tables. It never slows down
+ * publishers. If it falls further behind, it is told that it has {@linkplain Subscriber#missed missed} messages.
  *
  * <p>A message has at most 1.5 MiB. The {@linkplain org.consort.objects package} describes threads and errors.
  *
@@ -67,8 +67,8 @@ public final class Topic<T> {
     }
 
     /**
-     * Calls a subscriber for each message that is published after this call, until the registration is closed. If this node has not joined yet, the
-     * subscription begins when it joins.
+     * Calls a subscriber for each message that is published after this call, until the registration is closed. If this
+     * node has not joined yet, the subscription begins when it joins.
      */
     public Registration subscribe(Subscriber<? super T> subscriber) {
         requireNonNull(subscriber, "subscriber");

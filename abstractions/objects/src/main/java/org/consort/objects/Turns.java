@@ -22,8 +22,9 @@ import org.consort.database.TransactionStep;
 import org.consort.spi.Blocking;
 
 /**
- * Writes a row fairly. An update is optimistic at first. After a conflict it waits for a {@linkplain org.consort.database.Database#acquireTurn turn},
- * and other writers of the row then wait behind it. Turns only order the writers: the conditions of a transaction make it safe.
+ * Writes a row fairly. An update is optimistic at first. After a conflict it waits for a
+ * {@linkplain org.consort.database.Database#acquireTurn turn}, and other writers of the row then wait behind it. Turns
+ * only order the writers: the conditions of a transaction make it safe.
  */
 record Turns(Table table, Key key) {
 
@@ -33,7 +34,10 @@ record Turns(Table table, Key key) {
     private static final int ATTEMPTS = 64;
 
     private static final long FULL_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** A function may write other rows. It must not wait for their turns, because their holders may be waiting for its own. */
+    /**
+     * A function may write other rows. It must not wait for their turns, because their holders may be waiting for its
+     * own.
+     */
     private static final ThreadLocal<Boolean> HAS_TURN = ThreadLocal.withInitial(() -> false);
 
     /** Submits steps that need no earlier read. Such writes don't disturb each other, so they share a turn. */
@@ -47,7 +51,10 @@ record Turns(Table table, Key key) {
                 : outcome;
     }
 
-    /** Reads the row, and submits the steps that a function returns for it. Calls the function on this thread, again after each conflict. */
+    /**
+     * Reads the row, and submits the steps that a function returns for it. Calls the function on this thread, again
+     * after each conflict.
+     */
     void update(Function<Optional<Row>, Transaction.Builder> function) {
         AtomicLong functionNanos = new AtomicLong();
         Supplier<Transaction.Builder> attempt = () -> {

@@ -34,14 +34,16 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p>An item returns to its place in the queue if it is closed without an acknowledgement, or if its worker's member crashes, leaves or is excluded.
- * So each item is processed <em>at least once</em>. A worker that was paused may still be working on an item that another has taken since.
+ * <p>An item returns to its place in the queue if it is closed without an acknowledgement, or if its worker's member
+ * crashes, leaves or is excluded. So each item is processed <em>at least once</em>. A worker that was paused may still
+ * be working on an item that another has taken since.
  *
- * <p>An item that fails repeatedly does not block the others, and is never discarded. From its second attempt on, it returns to the back of the
- * queue. If it was closed, that is logged, and happens after a delay that doubles from 100 ms to a minute.
+ * <p>An item that fails repeatedly does not block the others, and is never discarded. From its second attempt on, it
+ * returns to the back of the queue. If it was closed, that is logged, and happens after a delay that doubles from 100
+ * ms to a minute.
  *
- * <p>An item has at most 1.5 MiB. All queues of a group share the table {@code objects.queues}, which holds 1 GiB by default. The
- * {@linkplain org.consort.objects package} describes threads, timeouts and errors.
+ * <p>An item has at most 1.5 MiB. All queues of a group share the table {@code objects.queues}, which holds 1 GiB by
+ * default. The {@linkplain org.consort.objects package} describes threads, timeouts and errors.
  *
  * @param <T> the type of the items
  */
@@ -89,7 +91,10 @@ public final class WorkQueue<T> {
         return poll(Deadline.interruptible(timeout));
     }
 
-    /** The number of items that are not acknowledged, including those that workers have. Takes time in proportion to that number. */
+    /**
+     * The number of items that are not acknowledged, including those that workers have. Takes time in proportion to
+     * that number.
+     */
     public long size() {
         table.read(prefix);
         return table.scan(KeyRange.prefix(prefix), Deadline.forRequest()).count();
@@ -170,9 +175,9 @@ public final class WorkQueue<T> {
         }
 
         /**
-         * Removes the item from the queue. Returns false if it was closed or its member was excluded since, so that it may be processed twice.
-         * Repeating a successful call returns true. After an {@link org.consort.OutcomeUnknownException}, false may also mean that the first call has
-         * removed it.
+         * Removes the item from the queue. Returns false if it was closed or its member was excluded since, so that it
+         * may be processed twice. Repeating a successful call returns true. After an
+         * {@link org.consort.OutcomeUnknownException}, false may also mean that the first call has removed it.
          */
         public boolean ack() {
             if (!isAcknowledged && !isClosed) {
@@ -183,7 +188,10 @@ public final class WorkQueue<T> {
             return isAcknowledged;
         }
 
-        /** Returns the item to the queue, unless it was acknowledged. After its first attempt, this waits as {@link DistributedLock#unlock} does. */
+        /**
+         * Returns the item to the queue, unless it was acknowledged. After its first attempt, this waits as
+         * {@link DistributedLock#unlock} does.
+         */
         @Override
         public void close() {
             if (isAcknowledged || isClosed) {

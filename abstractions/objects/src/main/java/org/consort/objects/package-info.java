@@ -1,21 +1,24 @@
 /**
- * Everyday distributed objects: locks, leader election, counters, maps, queues and more. They are clients of the group's
- * {@linkplain org.consort.database.Database database}, and have no state machine of their own.
+ * Everyday distributed objects: locks, leader election, counters, maps, queues and more. They are clients of the
+ * group's {@linkplain org.consort.database.Database database}, and have no state machine of their own.
  *
- * <p>Each class has a method {@code of(group, name, ...)}. Objects of the same class, group and name share their state, on one member or on
- * many. Creating an object sends no message. Names have 1 to 256 bytes of UTF-8, without the character NUL. No argument may be null.
+ * <p>Each class has a method {@code of(group, name, ...)}. Objects of the same class, group and name share their state,
+ * on one member or on many. Creating an object sends no message. Names have 1 to 256 bytes of UTF-8, without the
+ * character NUL. No argument may be null.
  *
- * <p><b>Threads.</b> All objects are thread-safe. Methods that ask the group block, so they throw {@link IllegalStateException} in a callback of a group.
- * The listeners in this package share a pool of threads, and may block. All these threads are daemons.
+ * <p><b>Threads.</b> All objects are thread-safe. Methods that ask the group block, so they throw
+ * {@link IllegalStateException} in a callback of a group. The listeners in this package share a pool of threads, and
+ * may block. All these threads are daemons.
  *
- * <p><b>Errors.</b> A method waits while the node joins or rejoins, and while the group is busy or blocked. If it has no timeout and does
- * not wait for another caller, it gives up when a request takes 30 seconds, and an interrupt does not end it. It then throws
- * {@link org.consort.NotExecutedException} if it had no effect, or else {@link org.consort.OutcomeUnknownException}. A write also throws the
- * latter if its member is excluded meanwhile. {@link org.consort.RejectedException} reports that a limit of the database is reached. After
- * the node has left the group, requests throw {@link org.consort.NotExecutedException}.
+ * <p><b>Errors.</b> A method waits while the node joins or rejoins, and while the group is busy or blocked. If it has
+ * no timeout and does not wait for another caller, it gives up when a request takes 30 seconds, and an interrupt does
+ * not end it. It then throws {@link org.consort.NotExecutedException} if it had no effect, or else
+ * {@link org.consort.OutcomeUnknownException}. A write also throws the latter if its member is excluded meanwhile.
+ * {@link org.consort.RejectedException} reports that a limit of the database is reached. After the node has left the
+ * group, requests throw {@link org.consort.NotExecutedException}.
  *
- * <p><b>Timeouts.</b> A method with a timeout reports an unreachable group as a timeout. It gives the group up to one second for the first
- * answer, even if the timeout is shorter.
+ * <p><b>Timeouts.</b> A method with a timeout reports an unreachable group as a timeout. It gives the group up to one
+ * second for the first answer, even if the timeout is shorter.
  */
 @Export
 @Version("0.1.0")

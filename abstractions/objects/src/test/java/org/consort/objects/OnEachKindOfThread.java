@@ -21,7 +21,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 
-/** Runs the tests of a class, and their {@link Caller}s, on each {@link ThreadKind}. The default tier uses only the two that are least like a plain thread. */
+/**
+ * Runs the tests of a class, and their {@link Caller}s, on each {@link ThreadKind}. The default tier uses only the two
+ * that are least like a plain thread.
+ */
 @Retention(RetentionPolicy.RUNTIME)
 @ClassTemplate
 @ExtendWith(OnEachKindOfThread.Provider.class)

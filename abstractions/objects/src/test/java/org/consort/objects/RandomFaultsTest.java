@@ -42,8 +42,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Threads of every kind use all objects at random, while they are interrupted and time out, and members crash, stop, are excluded and recover. The seed
- * fixes the faults, but not the scheduling of threads. Node a never ends.
+ * Threads of every kind use all objects at random, while they are interrupted and time out, and members crash, stop,
+ * are excluded and recover. The seed fixes the faults, but not the scheduling of threads. Node a never ends.
  */
 class RandomFaultsTest {
 
@@ -301,8 +301,8 @@ class RandomFaultsTest {
     }
 
     /**
-     * A holder that was excluded may not know that yet, so it counts only if it is still valid after a read point. That proves that its incarnation
-     * was a member when the holders were listed.
+     * A holder that was excluded may not know that yet, so it counts only if it is still valid after a read point. That
+     * proves that its incarnation was a member when the holders were listed.
      */
     private void hold(String what, int limit, Holder holder, Runnable work) {
         Set<Holder> inside = holders.computeIfAbsent(what, none -> ConcurrentHashMap.newKeySet());

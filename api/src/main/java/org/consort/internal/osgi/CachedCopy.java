@@ -14,17 +14,20 @@ import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 
 /**
- * A configuration that Config Admin may have kept from the container's previous run. Components get it seconds before File Install reads the
- * file again, and File Install never notices that a file was deleted meanwhile.
+ * A configuration that Config Admin may have kept from the container's previous run. Components get it seconds before
+ * File Install reads the file again, and File Install never notices that a file was deleted meanwhile.
  *
- * <p>Each configuration is checked once per run. A later difference from its file is an edit through Config Admin, and must survive an update of
- * the component's bundle. So the result is kept as a service of the system bundle.
+ * <p>Each configuration is checked once per run. A later difference from its file is an edit through Config Admin, and
+ * must survive an update of the component's bundle. So the result is kept as a service of the system bundle.
  */
 final class CachedCopy {
 
     private static final String CONFIRMED = "consort.configuration.confirmed";
 
-    /** It is called by reflection. If the API's bundle imported it, an update of Config Admin would refresh every application. */
+    /**
+     * It is called by reflection. If the API's bundle imported it, an update of Config Admin would refresh every
+     * application.
+     */
     private static final String ADMIN = "org.osgi.service.cm.ConfigurationAdmin";
 
     private static final long GRACE_NANOS = 3_000_000_000L;

@@ -12,7 +12,10 @@ import org.osgi.framework.BundleContext;
 /** The file from which File Install makes a configuration. */
 record ConfigurationFile(BundleContext context, Path path) {
 
-    /** If the container was copied or moved, its cache still names the old directory. So the watched directories come first. */
+    /**
+     * If the container was copied or moved, its cache still names the old directory. So the watched directories come
+     * first.
+     */
     static Optional<ConfigurationFile> of(BundleContext context, ConfigurationVersion version) {
         String directories = Objects.toString(context.getProperty("felix.fileinstall.dir"), "load");
         return version.file()

@@ -13,7 +13,10 @@ import java.util.regex.Pattern;
 import org.consort.spi.Settings;
 import org.jspecify.annotations.Nullable;
 
-/** The text of a {@code .cfg} or {@code .config} file. It is only compared, never used: File Install does not export its parser. */
+/**
+ * The text of a {@code .cfg} or {@code .config} file. It is only compared, never used: File Install does not export its
+ * parser.
+ */
 final class ConfigurationText {
 
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^${}]*?)(?::([-+])([^${}]*))?}");

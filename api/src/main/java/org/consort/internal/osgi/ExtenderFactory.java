@@ -6,8 +6,9 @@ import org.osgi.framework.ServiceFactory;
 import org.osgi.framework.ServiceRegistration;
 
 /**
- * Lets a bundle register a service whose interface it does not import. Frameworks hide such a service, unless its factory is from another bundle
- * than the one that registers it. See {@link org.osgi.framework.ServiceReference#isAssignableTo} in OSGi Core 8.
+ * Lets a bundle register a service whose interface it does not import. Frameworks hide such a service, unless its
+ * factory is from another bundle than the one that registers it. See
+ * {@link org.osgi.framework.ServiceReference#isAssignableTo} in OSGi Core 8.
  *
  * @param delegate the registering bundle's own factory
  */

@@ -19,8 +19,10 @@ import org.osgi.framework.ServiceRegistration;
  *
  * <ul>
  *   <li>A {@linkplain CachedCopy cached copy} is not used if its file has changed.
- *   <li>A version that can't be applied leaves the last good one running. It is tried again until it works, or another version replaces it.
- *   <li>The reason is published as a {@link ComponentStatus}. It is never thrown, because Declarative Services would then drop the component.
+ *   <li>A version that can't be applied leaves the last good one running. It is tried again until it works, or another
+ *       version replaces it.
+ *   <li>The reason is published as a {@link ComponentStatus}. It is never thrown, because Declarative Services would
+ *       then drop the component.
  * </ul>
  */
 public final class ManagedConfiguration implements ComponentStatus, AutoCloseable {
@@ -30,7 +32,8 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
     /** What is configured. */
     public interface Target {
         /**
-         * Validates these settings, and then puts them into effect. Calls come one at a time, and may repeat the same settings.
+         * Validates these settings, and then puts them into effect. Calls come one at a time, and may repeat the same
+         * settings.
          *
          * @return a notice for the operator, which follows the name of the file
          * @throws PostponedException if it waits for something. Any other exception is reported as an error
@@ -108,7 +111,9 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
         }
     }
 
-    /** Applies the latest version on another thread, because something that it depends on has changed. Does not block. */
+    /**
+     * Applies the latest version on another thread, because something that it depends on has changed. Does not block.
+     */
     public void applySoon() {
         if (isQueued.compareAndSet(false, true)) {
             retries.execute(() -> {
@@ -129,7 +134,10 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
         return latest.file.filter(ConfigurationFile::isEmpty).isPresent();
     }
 
-    /** Whether the latest version is due to a change of its file, and not to a client of Config Admin. Only the target may call this. */
+    /**
+     * Whether the latest version is due to a change of its file, and not to a client of Config Admin. Only the target
+     * may call this.
+     */
     public boolean isFromFile() {
         return isFromFile;
     }

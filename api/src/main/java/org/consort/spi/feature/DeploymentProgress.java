@@ -17,8 +17,8 @@ import org.consort.feature.Features;
 import org.consort.spi.Blocking;
 
 /**
- * Reports a deployment to an operator, line by line. The shell and the HTTP API share it. The lines are produced on the thread that calls
- * {@link #follow}, so a slow client never delays the group's callbacks. For one thread.
+ * Reports a deployment to an operator, line by line. The shell and the HTTP API share it. The lines are produced on the
+ * thread that calls {@link #follow}, so a slow client never delays the group's callbacks. For one thread.
  */
 public final class DeploymentProgress {
 
@@ -51,7 +51,10 @@ public final class DeploymentProgress {
         return result;
     }
 
-    /** Reports the progress for at most this time. Returns true when the {@link #result} is known and all lines have been reported. */
+    /**
+     * Reports the progress for at most this time. Returns true when the {@link #result} is known and all lines have
+     * been reported.
+     */
     public boolean follow(Duration longest) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + longest.toNanos();
         while (!result.isDone() || !states.isEmpty()) {

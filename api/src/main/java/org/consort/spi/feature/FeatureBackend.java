@@ -3,13 +3,17 @@ package org.consort.spi.feature;
 import org.consort.Registration;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The side of {@link org.consort.feature.Features} that a node's OSGi framework uses. The same object implements both interfaces. */
+/**
+ * The side of {@link org.consort.feature.Features} that a node's OSGi framework uses. The same object implements both
+ * interfaces.
+ */
 @ProviderType
 public interface FeatureBackend {
 
     /**
-     * Makes this member take part in deployments, until the registration is closed. The runtime stays attached when the node rejoins. It may
-     * be attached before the node has joined, and is first called when the node is in the group's view. Any thread.
+     * Makes this member take part in deployments, until the registration is closed. The runtime stays attached when the
+     * node rejoins. It may be attached before the node has joined, and is first called when the node is in the group's
+     * view. Any thread.
      *
      * @throws IllegalStateException if another runtime is attached
      */

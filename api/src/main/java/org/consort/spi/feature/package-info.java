@@ -1,6 +1,6 @@
 /**
- * The interface between the model that decides which features a group runs, and the OSGi framework that runs them at one node.
- * Applications do not use this package.
+ * The interface between the model that decides which features a group runs, and the OSGi framework that runs them at
+ * one node. Applications do not use this package.
  *
  * <p>Start with {@link org.consort.spi.feature.FeatureRuntime}.
  */

@@ -5,7 +5,10 @@ import org.consort.MemberId;
 import org.consort.Outcome;
 import org.jspecify.annotations.Nullable;
 
-/** One caller of barriers, such as a session. It remembers the last departure of a member that was reported to it. Thread-safe. */
+/**
+ * One caller of barriers, such as a session. It remembers the last departure of a member that was reported to it.
+ * Thread-safe.
+ */
 public final class BarrierParty {
 
     private volatile @Nullable MemberId acknowledged;
@@ -15,7 +18,10 @@ public final class BarrierParty {
         acknowledged = departed;
     }
 
-    /** Completes the caller's future. If the caller has given up, and so misses a rejection, the acknowledgment is withdrawn. */
+    /**
+     * Completes the caller's future. If the caller has given up, and so misses a rejection, the acknowledgment is
+     * withdrawn.
+     */
     public <T> void reply(CompletableFuture<Outcome<T>> future, Outcome<T> outcome) {
         if (!future.complete(outcome) && outcome instanceof Outcome.Rejected) {
             acknowledged = null;

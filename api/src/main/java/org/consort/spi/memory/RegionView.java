@@ -3,8 +3,8 @@ package org.consort.spi.memory;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The bytes of a region at one member. One thread changes them, and any thread can read them without a lock. A read is valid
- * if nothing has changed in the meantime:
+ * The bytes of a region at one member. One thread changes them, and any thread can read them without a lock. A read is
+ * valid if nothing has changed in the meantime:
  *
  * <pre>{@code
  * long stamp = view.stamp();
@@ -17,7 +17,9 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface RegionView {
 
-    /** The stamp of bytes that are no longer valid: the region was dropped, or this member has adopted another state. */
+    /**
+     * The stamp of bytes that are no longer valid: the region was dropped, or this member has adopted another state.
+     */
     long ENDED = -1;
 
     /** Identifies the region, even if another one gets the same name later: the index of the entry that created it. */

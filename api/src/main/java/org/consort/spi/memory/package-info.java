@@ -1,6 +1,6 @@
 /**
- * The interface between a {@link org.consort.memory.Session} and the model that implements {@link org.consort.memory.Memory}.
- * Applications do not use this package.
+ * The interface between a {@link org.consort.memory.Session} and the model that implements
+ * {@link org.consort.memory.Memory}. Applications do not use this package.
  *
  * <p>Start with {@link org.consort.spi.memory.MemoryBackend}.
  */

@@ -4,8 +4,9 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.Registration;
 
 /**
- * A registration whose {@link #close} waits for the last calls of user code. The host passes every call of {@code close} on to it, not only the
- * first, so that a second caller waits too. Once it has ended, it no longer refers to the model's classes. Thread-safe.
+ * A registration whose {@link #close} waits for the last calls of user code. The host passes every call of
+ * {@code close} on to it, not only the first, so that a second caller waits too. Once it has ended, it no longer refers
+ * to the model's classes. Thread-safe.
  */
 public final class AwaitedRegistration implements Registration {
 

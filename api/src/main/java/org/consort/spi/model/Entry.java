@@ -34,8 +34,8 @@ public interface Entry {
     int length();
 
     /**
-     * A read-only view of the payload with its own position. It is big-endian, and valid only during the call. Each call allocates a
-     * buffer.
+     * A read-only view of the payload with its own position. It is big-endian, and valid only during the call. Each
+     * call allocates a buffer.
      */
     ByteBuffer payload();
 }

@@ -4,10 +4,12 @@ import org.consort.spi.MemoryShare;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A model's access to the memory budget. The numbers change over time, and members learn of a change at different moments. So they must not
- * affect the replicated state directly: put them into an entry. All methods are cheap, and may be called from any thread.
+ * A model's access to the memory budget. The numbers change over time, and members learn of a change at different
+ * moments. So they must not affect the replicated state directly: put them into an entry. All methods are cheap, and
+ * may be called from any thread.
  *
- * <p>The default methods describe a model that has a {@linkplain MemoryShare#NOMINAL_HEAP_BYTES nominal heap} to itself.
+ * <p>The default methods describe a model that has a {@linkplain MemoryShare#NOMINAL_HEAP_BYTES nominal heap} to
+ * itself.
  */
 @ProviderType
 public interface MemoryBudget {
@@ -25,7 +27,10 @@ public interface MemoryBudget {
         return heapBytes();
     }
 
-    /** How large this model's state may become: what other models and groups leave of {@link MemoryShare#STATE}, at the member with the least room. */
+    /**
+     * How large this model's state may become: what other models and groups leave of {@link MemoryShare#STATE}, at the
+     * member with the least room.
+     */
     default long stateLimitBytes() {
         return MemoryShare.STATE.of(heapBytes());
     }
@@ -34,8 +39,8 @@ public interface MemoryBudget {
     default void reportState(long bytes) {}
 
     /**
-     * Reports that an open snapshot keeps this many more bytes of overwritten state, or fewer if the number is negative. While snapshots keep too
-     * much, the host slows down the group's writes.
+     * Reports that an open snapshot keeps this many more bytes of overwritten state, or fewer if the number is
+     * negative. While snapshots keep too much, the host slows down the group's writes.
      */
     default void reportSnapshot(long moreBytes) {}
 }

@@ -7,53 +7,54 @@ import org.consort.Outcome;
 import org.consort.VersionLevel;
 
 /**
- * The instance of a model for one group on one node, created by {@link org.consort.Node#join}. It provides the API object that users hold,
- * and creates the state machine for each incarnation of the member. A live node that was declared dead rejoins as another member with the
- * group's state. The model should hide this from its users as far as possible.
+ * The instance of a model for one group on one node, created by {@link org.consort.Node#join}. It provides the API
+ * object that users hold, and creates the state machine for each incarnation of the member. A live node that was
+ * declared dead rejoins as another member with the group's state. The model should hide this from its users as far as
+ * possible.
  *
- * <p>Users' registrations stay in effect: each new machine applies them from the first entry that this node has not reported yet.
- * Requests never wait while no machine is in
- * the group. Submissions then fail with {@link org.consort.Outcome.Reason#NOT_A_MEMBER}.
+ * <p>Users' registrations stay in effect: each new machine applies them from the first entry that this node has not
+ * reported yet. Requests never wait while no machine is in the group. Submissions then fail with
+ * {@link org.consort.Outcome.Reason#NOT_A_MEMBER}.
  *
- * <p>The model's bundle may be updated while the group runs. The machine of the new version then restores the state that the old one has
- * saved, and gets none of its objects. If the type of the API is an interface, users keep the objects that they have. The host repeats
- * their registrations with the new version's API, if they were made by methods that return a {@link org.consort.Registration}. The object
- * that users hold also implements the other public interfaces of the API object that come from the same bundle as
- * {@link ModelFactory#type}.
+ * <p>The model's bundle may be updated while the group runs. The machine of the new version then restores the state
+ * that the old one has saved, and gets none of its objects. If the type of the API is an interface, users keep the
+ * objects that they have. The host repeats their registrations with the new version's API, if they were made by methods
+ * that return a {@link org.consort.Registration}. The object that users hold also implements the other public
+ * interfaces of the API object that come from the same bundle as {@link ModelFactory#type}.
  */
 public interface Model {
 
     /**
-     * The object that users get from {@link org.consort.Group#get}. It must always be the same, from before the first machine is created
-     * until after the last has stopped. Any thread.
+     * The object that users get from {@link org.consort.Group#get}. It must always be the same, from before the first
+     * machine is created until after the last has stopped. Any thread.
      */
     Object api();
 
     /**
-     * Creates the state machine for a new incarnation of the member. It starts with an empty state, and then adopts the group's state, or
-     * takes part in founding a new group. The previous machine, if any, has stopped, and its pending tasks must not change the new state.
-     * Called on the group's thread of the new incarnation.
+     * Creates the state machine for a new incarnation of the member. It starts with an empty state, and then adopts the
+     * group's state, or takes part in founding a new group. The previous machine, if any, has stopped, and its pending
+     * tasks must not change the new state. Called on the group's thread of the new incarnation.
      *
-     * @param context the machine's own context: after the end of the incarnation it rejects submissions, and drops answers, timers and
-     *     tasks for the group's thread
+     * @param context the machine's own context: after the end of the incarnation it rejects submissions, and drops
+     *     answers, timers and tasks for the group's thread
      */
     StateMachine machine(StateMachineContext context);
 
     /**
-     * Passes a map that all versions of this model share at this node. Use it for local data that must survive a bundle update, even if the
-     * member is excluded meanwhile. Called once, before any registration or state machine.
+     * Passes a map that all versions of this model share at this node. Use it for local data that must survive a bundle
+     * update, even if the member is excluded meanwhile. Called once, before any registration or state machine.
      *
      * @param shared no value may refer to a class of the model's bundle
      */
     default void attach(ConcurrentMap<String, Object> shared) {}
 
     /**
-     * Detaches this version from its users for a bundle update, and returns the results that API methods keep returning until the next
-     * version starts. During that time, registrations are saved for the next version. All other calls are rejected with
-     * {@link org.consort.Outcome.Reason#BUSY}.
+     * Detaches this version from its users for a bundle update, and returns the results that API methods keep returning
+     * until the next version starts. During that time, registrations are saved for the next version. All other calls
+     * are rejected with {@link org.consort.Outcome.Reason#BUSY}.
      *
-     * @return the results by method name. A {@code void} method that has an entry does nothing. No result may refer to a class of the bundle
-     *     that is being updated
+     * @return the results by method name. A {@code void} method that has an entry does nothing. No result may refer to
+     *     a class of the bundle that is being updated
      */
     default Map<String, Object> detach() {
         return Map.of();

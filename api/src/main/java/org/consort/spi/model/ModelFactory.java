@@ -6,8 +6,9 @@ import org.consort.spi.Settings;
 import org.consort.spi.WireVersion;
 
 /**
- * Creates one model for each group that has it. The factory is an OSGi service with the property {@code consort.abstraction} (the model's name), or
- * is found by {@link java.util.ServiceLoader}, or is passed to {@link org.consort.Node#join} in a plain JVM.
+ * Creates one model for each group that has it. The factory is an OSGi service with the property
+ * {@code consort.abstraction} (the model's name), or is found by {@link java.util.ServiceLoader}, or is passed to
+ * {@link org.consort.Node#join} in a plain JVM.
  */
 public interface ModelFactory {
 
@@ -18,18 +19,19 @@ public interface ModelFactory {
     Class<?> type();
 
     /**
-     * The version of the model's log entries and snapshots. Increase the minor number with each change of their format or effect; see
-     * {@link #requiredLevel} and {@link StateMachine#levelChanged}. A node can't join the group or read its log if it has another major number, or a
-     * minor number below the group's {@linkplain org.consort.VersionLevel version level}.
+     * The version of the model's log entries and snapshots. Increase the minor number with each change of their format
+     * or effect; see {@link #requiredLevel} and {@link StateMachine#levelChanged}. A node can't join the group or read
+     * its log if it has another major number, or a minor number below the group's {@linkplain org.consort.VersionLevel
+     * version level}.
      */
     default WireVersion wire() {
         return WireVersion.FIRST;
     }
 
     /**
-     * The minor number of the first {@link #wire} version that can apply this entry. While the group's version level is lower, the host refuses to
-     * submit the entry, and never passes it to {@link StateMachine#apply}. Older versions must reject it without changing their state.
-     * Any thread; the result must depend only on the bytes.
+     * The minor number of the first {@link #wire} version that can apply this entry. While the group's version level is
+     * lower, the host refuses to submit the entry, and never passes it to {@link StateMachine#apply}. Older versions
+     * must reject it without changing their state. Any thread; the result must depend only on the bytes.
      *
      * @param payload read-only, big-endian, and starting at index 0. It may be malformed: then return 0, or throw
      *     {@link org.consort.spi.MalformedException}, which means the same
@@ -39,8 +41,9 @@ public interface ModelFactory {
     }
 
     /**
-     * Creates the model of one group at this node. Called once during {@link org.consort.Node#join}, which throws the exceptions of this method,
-     * or when the model is installed later. A container also calls it to check changed settings, and drops the result. So it must start nothing.
+     * Creates the model of one group at this node. Called once during {@link org.consort.Node#join}, which throws the
+     * exceptions of this method, or when the model is installed later. A container also calls it to check changed
+     * settings, and drops the result. So it must start nothing.
      *
      * @param settings the model's own settings, without the prefix {@code NAME.}
      * @param group the API object of the group; must not be called yet

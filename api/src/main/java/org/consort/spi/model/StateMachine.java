@@ -9,14 +9,16 @@ import org.consort.View;
 import org.consort.spi.protocol.Tally;
 
 /**
- * One member's replica of a state machine over a group's log. The same entries in the same order must give the same state at every member. A machine
- * serves one incarnation of its member, see {@link Model}. It must not read a clock or a random source, own a thread, or take a lock that others hold
- * for long. If it needs the time, the time must be part of an entry.
+ * One member's replica of a state machine over a group's log. The same entries in the same order must give the same
+ * state at every member. A machine serves one incarnation of its member, see {@link Model}. It must not read a clock or
+ * a random source, own a thread, or take a lock that others hold for long. If it needs the time, the time must be part
+ * of an entry.
  *
- * <p>Methods are called on the group's thread, except where they say otherwise. That is not always the same Java thread: it changes with the
- * transport, and a timer thread ends a member whose transport is gone. But the calls never overlap, and each happens before the next. An exception from {@link #apply} is a bug of the model. The member
- * then stops serving the group and reports it, because its state can no longer be trusted. If the log is in memory, it still takes a
- * {@link #snapshot}, which an operator may restore.
+ * <p>Methods are called on the group's thread, except where they say otherwise. That is not always the same Java
+ * thread: it changes with the transport, and a timer thread ends a member whose transport is gone. But the calls never
+ * overlap, and each happens before the next. An exception from {@link #apply} is a bug of the model. The member then
+ * stops serving the group and reports it, because its state can no longer be trusted. If the log is in memory, it still
+ * takes a {@link #snapshot}, which an operator may restore.
  */
 public interface StateMachine {
 
@@ -27,30 +29,38 @@ public interface StateMachine {
      * Applies the next entry of the log for this model.
      *
      * @param entry borrowed for the call
-     * @return the response to the submitter. If the entry is not {@linkplain Entry#isLocal local}, return {@link #NOTHING}
+     * @return the response to the submitter. If the entry is not {@linkplain Entry#isLocal local}, return
+     *     {@link #NOTHING}
      */
     ByteBuffer apply(Entry entry);
 
-    /** Handles a message of level {@code BEST_EFFORT} or {@code RELIABLE}. This must not change the replicated state. */
+    /**
+     * Handles a message of level {@code BEST_EFFORT} or {@code RELIABLE}. This must not change the replicated state.
+     */
     default void receive(Entry entry) {}
 
     /**
-     * Applies a view, which is the next entry of the log. The first call on the group's thread is always this one, with the view in which
-     * the machine starts. Only {@link #restore}, {@link #takeOver} and {@link #levelChanged} can come earlier. This member may not be in that first view yet.
+     * Applies a view, which is the next entry of the log. The first call on the group's thread is always this one, with
+     * the view in which the machine starts. Only {@link #restore}, {@link #takeOver} and {@link #levelChanged} can come
+     * earlier. This member may not be in that first view yet.
      */
     void viewChanged(View view);
 
     /**
-     * Sets the group's {@linkplain org.consort.VersionLevel version level} for this model. Called before the first view, and at the position of the
-     * log where the level is raised. The machine must apply entries and write snapshots exactly as the version with this minor number does, because
-     * other members may run that version. The host stores the level, and may repeat the call with the same one.
+     * Sets the group's {@linkplain org.consort.VersionLevel version level} for this model. Called before the first
+     * view, and at the position of the log where the level is raised. The machine must apply entries and write
+     * snapshots exactly as the version with this minor number does, because other members may run that version. The
+     * host stores the level, and may repeat the call with the same one.
      */
     default void levelChanged(int level) {}
 
     /** Applies a tally of the answers to a vote, which is the next entry of the log. */
     default void tallied(Tally tally, long index) {}
 
-    /** Called when a timer of {@link StateMachineContext#callAfter} expires. This is a local event, at no defined position of the log. */
+    /**
+     * Called when a timer of {@link StateMachineContext#callAfter} expires. This is a local event, at no defined
+     * position of the log.
+     */
     default void alarm(long token) {}
 
     /** Captures the current state. This must be fast; see {@link Snapshot}. */
@@ -62,23 +72,25 @@ public interface StateMachine {
     }
 
     /**
-     * Replaces the state with that of a snapshot. Called on a thread other than the group's, while no other method is called.
+     * Replaces the state with that of a snapshot. Called on a thread other than the group's, while no other method is
+     * called.
      *
      * @throws IOException if the bytes end too soon or are invalid; the member then tries another sponsor
      */
     void restore(InputStream in) throws IOException;
 
     /**
-     * False if this replica lacks a part of the state that other members may have. If its node rejoins, it then receives the whole state,
-     * and not only the entries that it has missed.
+     * False if this replica lacks a part of the state that other members may have. If its node rejoins, it then
+     * receives the whole state, and not only the entries that it has missed.
      */
     default boolean isComplete() {
         return true;
     }
 
     /**
-     * Whether the machine of the next incarnation can {@linkplain #takeOver take over} this machine's state. A node that rejoins with its own
-     * state otherwise writes and restores a snapshot, which takes time in proportion to the state's size.
+     * Whether the machine of the next incarnation can {@linkplain #takeOver take over} this machine's state. A node
+     * that rejoins with its own state otherwise writes and restores a snapshot, which takes time in proportion to the
+     * state's size.
      *
      * <p>If this is true, a snapshot must stay valid after {@link #stop}. The host may write it much later, or never.
      */
@@ -87,28 +99,29 @@ public interface StateMachine {
     }
 
     /**
-     * Continues with the state of an earlier machine of the same {@link Model}, without copying it. The result must be the same as that of
-     * writing the snapshot and calling {@link #restore}. Called instead of {@code restore}, on the group's thread, and only if the earlier
-     * machine {@linkplain #supportsHandover supports it}.
+     * Continues with the state of an earlier machine of the same {@link Model}, without copying it. The result must be
+     * the same as that of writing the snapshot and calling {@link #restore}. Called instead of {@code restore}, on the
+     * group's thread, and only if the earlier machine {@linkplain #supportsHandover supports it}.
      *
-     * @param snapshot what the earlier machine's {@link #snapshot} returned. That machine has stopped, and has applied nothing since. The host
-     *     closes the snapshot after this call, and does not write it
+     * @param snapshot what the earlier machine's {@link #snapshot} returned. That machine has stopped, and has applied
+     *     nothing since. The host closes the snapshot after this call, and does not write it
      */
     default void takeOver(Snapshot snapshot) {
         throw new UnsupportedOperationException(getClass().getName() + " does not support handover");
     }
 
     /**
-     * True while a caller at this node waits for the result of entries that are in the log already. Before an update replaces this machine, the host
-     * accepts no more submissions for it, and lets the log continue for a short while until this returns false. Called on the group's thread.
+     * True while a caller at this node waits for the result of entries that are in the log already. Before an update
+     * replaces this machine, the host accepts no more submissions for it, and lets the log continue for a short while
+     * until this returns false. Called on the group's thread.
      */
     default boolean isAwaited() {
         return false;
     }
 
     /**
-     * Stops the machine. This is the last call, and it must complete all requests that still wait for this machine. Called on the group's
-     * thread, or on the thread that called {@link #restore}.
+     * Stops the machine. This is the last call, and it must complete all requests that still wait for this machine.
+     * Called on the group's thread, or on the thread that called {@link #restore}.
      */
     default void stop() {}
 }

@@ -11,9 +11,9 @@ import org.consort.Receipt;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The services that the host offers to a model's state machine during one incarnation of the member. All methods may be called from any thread, and
- * none blocks. After the end of the incarnation, submissions are rejected, and answers, timers and tasks for the group's thread are dropped. Work and
- * callbacks still run.
+ * The services that the host offers to a model's state machine during one incarnation of the member. All methods may be
+ * called from any thread, and none blocks. After the end of the incarnation, submissions are rejected, and answers,
+ * timers and tasks for the group's thread are dropped. Work and callbacks still run.
  */
 @ProviderType
 public interface StateMachineContext {
@@ -25,48 +25,61 @@ public interface StateMachineContext {
      * Submits an entry for this model. See {@link Group#submit}.
      *
      * @param payload copied before the call returns
-     * @return completes on the callback thread, never exceptionally. The value is the read-only response of this member's state machine, and is
-     *     empty if there is none. {@link org.consort.spi.ValueFuture} turns such a future into one for users
+     * @return completes on the callback thread, never exceptionally. The value is the read-only response of this
+     *     member's state machine, and is empty if there is none. {@link org.consort.spi.ValueFuture} turns such a
+     *     future into one for users
      */
     CompletableFuture<Outcome<ByteBuffer>> submit(ByteBuffer payload, Delivery level);
 
     /**
-     * Submits an entry that nobody waits for, such as the release of a lock. The host tries again until the entry is in the log or the incarnation
-     * has ended, even across an update of the model's bundle. Later submissions may overtake it.
+     * Submits an entry that nobody waits for, such as the release of a lock. The host tries again until the entry is in
+     * the log or the incarnation has ended, even across an update of the model's bundle. Later submissions may overtake
+     * it.
      *
      * @param payload copied before the call returns
      */
     void submitUntilOrdered(ByteBuffer payload);
 
-    /** The index up to which this member has applied the log, for all models; 0 without a host. Call it only in {@link StateMachine#viewChanged}. */
+    /**
+     * The index up to which this member has applied the log, for all models; 0 without a host. Call it only in
+     * {@link StateMachine#viewChanged}.
+     */
     default long appliedIndex() {
         return 0;
     }
 
-    /** This node's monotonic clock, like {@link System#nanoTime}. It must not affect the replicated state directly: put it into an entry. */
+    /**
+     * This node's monotonic clock, like {@link System#nanoTime}. It must not affect the replicated state directly: put
+     * it into an entry.
+     */
     long nanoTime();
 
-    /** This node's wall clock, in milliseconds since 1970. It must not affect the replicated state directly: put it into an entry. */
+    /**
+     * This node's wall clock, in milliseconds since 1970. It must not affect the replicated state directly: put it into
+     * an entry.
+     */
     long wallClockMillis();
 
     /**
-     * Calls back when this member has applied everything that the group had acknowledged at any member before this call. What the machine reads from
-     * its state during the callback is linearizable. See {@link Group#readPoint} for the outcomes. While the machine is being replaced by an update,
-     * the request fails with {@link Outcome.Reason#BUSY}.
+     * Calls back when this member has applied everything that the group had acknowledged at any member before this
+     * call. What the machine reads from its state during the callback is linearizable. See {@link Group#readPoint} for
+     * the outcomes. While the machine is being replaced by an update, the request fails with
+     * {@link Outcome.Reason#BUSY}.
      *
-     * @param then called once: on the group's thread if the outcome is done; for a failure on the callback thread, or at once on the
-     *     calling thread
+     * @param then called once: on the group's thread if the outcome is done; for a failure on the callback thread, or
+     *     at once on the calling thread
      */
     void readPoint(Consumer<Outcome<Receipt>> then);
 
     /**
-     * Submits this member's answer to a vote that an entry of the log has opened. {@link StateMachine#tallied} reports the answers to all members, in
-     * one or several tallies. After a view change the host submits the answer again, until it is in the log. An answer is ignored if this member is
-     * not in its first view yet: a member that replays the log to join was not asked.
+     * Submits this member's answer to a vote that an entry of the log has opened. {@link StateMachine#tallied} reports
+     * the answers to all members, in one or several tallies. After a view change the host submits the answer again,
+     * until it is in the log. An answer is ignored if this member is not in its first view yet: a member that replays
+     * the log to join was not asked.
      *
      * @param voteId index of the entry that opened the vote
-     * @param answer at most {@link org.consort.spi.protocol.Tally#ANSWER_LIMIT} bytes, copied. A member that has no answer must abstain with an empty
-     *     one, so that the tally need not wait for it
+     * @param answer at most {@link org.consort.spi.protocol.Tally#ANSWER_LIMIT} bytes, copied. A member that has no
+     *     answer must abstain with an empty one, so that the tally need not wait for it
      */
     void answer(long voteId, ByteBuffer answer);
 
@@ -96,8 +109,8 @@ public interface StateMachineContext {
     }
 
     /**
-     * Whether this node's setting {@code security.operators} allows a member to change what the group runs. The setting is local, so the
-     * answer must not affect the replicated state directly: submit it as this member's vote.
+     * Whether this node's setting {@code security.operators} allows a member to change what the group runs. The setting
+     * is local, so the answer must not affect the replicated state directly: submit it as this member's vote.
      */
     default boolean isOperator(String member) {
         return group().isOperator(member);
@@ -115,11 +128,13 @@ public interface StateMachineContext {
     void callAfter(long delayNanos, long token);
 
     /**
-     * Makes a member leave the group and rejoin under a new incarnation, with the group's state. A member may do this to itself at any
-     * time: it leaves at once, and waits longer each time before it rejoins. To remove another member, the machines of all members must
-     * call this at the same position of the log. That member leaves when it gets there, and is treated as failed if it does not.
+     * Makes a member leave the group and rejoin under a new incarnation, with the group's state. A member may do this
+     * to itself at any time: it leaves at once, and waits longer each time before it rejoins. To remove another member,
+     * the machines of all members must call this at the same position of the log. That member leaves when it gets
+     * there, and is treated as failed if it does not.
      *
-     * <p>The last member of a view is not ejected, because no other member has the state. {@link Group#stateDetail} reports this.
+     * <p>The last member of a view is not ejected, because no other member has the state. {@link Group#stateDetail}
+     * reports this.
      *
      * @param why the reason, as a message for operators
      * @return false if this incarnation has ended

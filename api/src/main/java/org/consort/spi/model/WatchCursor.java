@@ -3,8 +3,8 @@ package org.consort.spi.model;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The log position up to which the listener of a watch has been notified. It is stored in the user's watch object, so it survives a
- * rejoin and an update of the model's bundle. Any thread may read it.
+ * The log position up to which the listener of a watch has been notified. It is stored in the user's watch object, so
+ * it survives a rejoin and an update of the model's bundle. Any thread may read it.
  */
 public final class WatchCursor {
 

@@ -5,7 +5,8 @@ import org.consort.Delivery;
 import org.consort.spi.Slab;
 
 /**
- * The unit that protocols order: consecutive entries of one member at one level, submitted together. Only the host interprets the bytes.
+ * The unit that protocols order: consecutive entries of one member at one level, submitted together. Only the host
+ * interprets the bytes.
  *
  * @param origin ordinal of the member that submitted it
  * @param level the delivery guarantee

@@ -11,8 +11,8 @@ import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel;
 
 /**
- * A context that forwards a protocol's calls until it is shut. A protocol that was stopped continues to send frames, so that others can
- * recover missing blocks, but delivers nothing. A helper for authors of protocols; its use is optional.
+ * A context that forwards a protocol's calls until it is shut. A protocol that was stopped continues to send frames, so
+ * that others can recover missing blocks, but delivers nothing. A helper for authors of protocols; its use is optional.
  */
 public final class GatedContext implements ProtocolContext {
 

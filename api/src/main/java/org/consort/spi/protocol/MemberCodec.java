@@ -10,8 +10,9 @@ import org.consort.spi.Frame;
 import org.consort.spi.MalformedException;
 
 /**
- * The wire format of members: {@code ordinal 4 | id | addresses | properties}. An id is {@code name | incarnation 8}. Addresses and properties are
- * {@code count 4 | { name | value }}. A text is its length, 4 bytes, and its bytes in UTF-8.
+ * The wire format of members: {@code ordinal 4 | id | addresses | properties}. An id is {@code name | incarnation 8}.
+ * Addresses and properties are {@code count 4 | { name | value }}. A text is its length, 4 bytes, and its bytes in
+ * UTF-8.
  */
 public final class MemberCodec {
 

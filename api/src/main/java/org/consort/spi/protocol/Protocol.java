@@ -22,51 +22,59 @@ import org.consort.spi.Slab;
  *   <li>liveness: while a set of members that the policy accepts can communicate, submissions are delivered.
  * </ul>
  *
- * <p>A protocol has no thread, clock, timer, lock, socket, logger or random source. It gets the time as an argument, acts only through the
- * {@link ProtocolContext}, and reports its next deadline. The same class therefore runs in the simulator and in production. Every method is
- * called on the group's thread. Frames from others are not trusted: for an invalid one the protocol throws {@link MalformedException}, and
- * its state must not change.
+ * <p>A protocol has no thread, clock, timer, lock, socket, logger or random source. It gets the time as an argument,
+ * acts only through the {@link ProtocolContext}, and reports its next deadline. The same class therefore runs in the
+ * simulator and in production. Every method is called on the group's thread. Frames from others are not trusted: for an
+ * invalid one the protocol throws {@link MalformedException}, and its state must not change.
  *
  * <p>An adapter for an existing engine may have threads, clocks and files, if its factory says that it is not
- * {@linkplain ProtocolFactory#isDeterministic deterministic}. The other rules still apply, and no method may wait for the engine.
+ * {@linkplain ProtocolFactory#isDeterministic deterministic}. The other rules still apply, and no method may wait for
+ * the engine.
  *
- * <p>The host detects failures. It tells the protocol which members to suspect; the protocol must not suspect a member because it is
- * silent.
+ * <p>The host detects failures. It tells the protocol which members to suspect; the protocol must not suspect a member
+ * because it is silent.
  */
 public interface Protocol {
 
     /**
-     * Does the work that is slow or may fail before the group depends on this protocol, such as loading an engine or checking a disk. Only called
-     * if the protocol is not {@linkplain ProtocolFactory#isDeterministic deterministic}: before a member agrees to switch to it, and before a
-     * joiner asks to be admitted. The host repeats the call until it returns true, for at most 20 seconds.
+     * Does the work that is slow or may fail before the group depends on this protocol, such as loading an engine or
+     * checking a disk. Only called if the protocol is not {@linkplain ProtocolFactory#isDeterministic deterministic}:
+     * before a member agrees to switch to it, and before a joiner asks to be admitted. The host repeats the call until
+     * it returns true, for at most 20 seconds.
      *
-     * <p>A prepared instance may be closed without being started. An instance may also be started without this call, for example at a founder.
+     * <p>A prepared instance may be closed without being started. An instance may also be started without this call,
+     * for example at a founder.
      *
      * @return false while another thread does the work; call {@link ProtocolContext#wakeUp} when it has finished
-     * @throws IOException if this node can't run the protocol. The switch or the join is refused with the message, and the group continues
+     * @throws IOException if this node can't run the protocol. The switch or the join is refused with the message, and
+     *     the group continues
      */
     default boolean prepare() throws IOException {
         return true;
     }
 
-    /** Starts the protocol. This is the first call, except for {@link #prepare} and for a machine that recovers, see {@link DurableProtocol#resume}. */
+    /**
+     * Starts the protocol. This is the first call, except for {@link #prepare} and for a machine that recovers, see
+     * {@link DurableProtocol#resume}.
+     */
     void start(EpochStart start, long nowNanos);
 
     /** True if {@link #submit} accepts another block now; false when the window is full. */
     boolean accepts();
 
     /**
-     * How large the next block should be, from 1 to {@link Block#LIMIT_BYTES}. The entry that reaches this size is its last. On a slow link, small
-     * blocks keep all hops busy; see {@link SendWindow}.
+     * How large the next block should be, from 1 to {@link Block#LIMIT_BYTES}. The entry that reaches this size is its
+     * last. On a slow link, small blocks keep all hops busy; see {@link SendWindow}.
      */
     default int blockBytes() {
         return Block.LIMIT_BYTES;
     }
 
     /**
-     * Orders another block of this member. Called only when {@link #accepts} is true. The protocol retains the slab for as long as it needs
-     * it. Regardless of view changes, it must eventually deliver the block or return it from {@link #stop}. A best-effort block is
-     * delivered at this member immediately, but {@link #stop} may still return it.
+     * Orders another block of this member. Called only when {@link #accepts} is true. The protocol retains the slab for
+     * as long as it needs it. Regardless of view changes, it must eventually deliver the block or return it from
+     * {@link #stop}. A best-effort block is delivered at this member immediately, but {@link #stop} may still return
+     * it.
      */
     void submit(Block block);
 
@@ -87,29 +95,31 @@ public interface Protocol {
     void suspect(MemberId peer, boolean suspected, long nowNanos);
 
     /**
-     * Reports proof that a member's process has ended. Before it died, that member may have helped the group to continue without this one.
-     * {@link #diedInContact} rules that out.
+     * Reports proof that a member's process has ended. Before it died, that member may have helped the group to
+     * continue without this one. {@link #diedInContact} rules that out.
      */
     void crashed(MemberId peer, long nowNanos);
 
     /**
-     * Reports that a dead member took part in no decision that excluded this one; see {@link ProtocolContext#leavesOut}. The group
-     * therefore cannot have continued elsewhere with its help. The host learns this when the dead member's node restarts with its files.
-     * The call follows {@link #crashed}, possibly much later.
+     * Reports that a dead member took part in no decision that excluded this one; see
+     * {@link ProtocolContext#leavesOut}. The group therefore cannot have continued elsewhere with its help. The host
+     * learns this when the dead member's node restarts with its files. The call follows {@link #crashed}, possibly much
+     * later.
      */
     default void diedInContact(MemberId peer, long nowNanos) {}
 
     /**
-     * Reports that a dead member never started its protocol instance, and so never answered anyone. The member is in the current view or in
-     * one that is not committed yet. The host knows this when a joiner gives up, for example because the member that sent it the group's
-     * state has died. The call follows {@link #crashed}.
+     * Reports that a dead member never started its protocol instance, and so never answered anyone. The member is in
+     * the current view or in one that is not committed yet. The host knows this when a joiner gives up, for example
+     * because the member that sent it the group's state has died. The call follows {@link #crashed}.
      */
     default void neverEntered(MemberId peer, long nowNanos) {}
 
     /**
-     * Asks for a view that contains this member. The new view assigns its ordinal; the one in the argument is ignored. The host repeats the call
-     * while the member wants to join. The joiner starts when it gets the view's entry.
-     * A {@linkplain DurableProtocol#resume resumed} process asks for itself. If it leads, it does so only when all members that are not among the {@link DurableProtocol#replicas} are suspected.
+     * Asks for a view that contains this member. The new view assigns its ordinal; the one in the argument is ignored.
+     * The host repeats the call while the member wants to join. The joiner starts when it gets the view's entry. A
+     * {@linkplain DurableProtocol#resume resumed} process asks for itself. If it leads, it does so only when all
+     * members that are not among the {@link DurableProtocol#replicas} are suspected.
      */
     void admit(Member joiner, long nowNanos);
 
@@ -117,11 +127,13 @@ public interface Protocol {
     void leave(long nowNanos);
 
     /**
-     * Adds this member's answer to a vote, if the protocol can collect answers. Every member of the view is expected to answer.
-     * {@link ProtocolContext#collected} reports the collected answers at one member. A change of the view may lose a collection; the caller then asks again.
+     * Adds this member's answer to a vote, if the protocol can collect answers. Every member of the view is expected to
+     * answer. {@link ProtocolContext#collected} reports the collected answers at one member. A change of the view may
+     * lose a collection; the caller then asks again.
      *
      * @param voteId identifies the vote
-     * @param answer at most {@link Tally#ANSWER_LIMIT} bytes, copied; an empty one abstains, so that nobody waits for it
+     * @param answer at most {@link Tally#ANSWER_LIMIT} bytes, copied; an empty one abstains, so that nobody waits for
+     *     it
      * @return false if the protocol does not collect answers; the host then sends the answer through the log
      */
     default boolean vote(long voteId, ByteBuffer answer) {
@@ -129,11 +141,13 @@ public interface Protocol {
     }
 
     /**
-     * Requests a linearizable read without a log entry, like Raft's ReadIndex. {@link ProtocolContext#readable} reports when the read is
-     * safe. Requests may complete in any order, and never complete if this member leaves the group first.
+     * Requests a linearizable read without a log entry, like Raft's ReadIndex. {@link ProtocolContext#readable} reports
+     * when the read is safe. Requests may complete in any order, and never complete if this member leaves the group
+     * first.
      *
      * @param token identifies the request
-     * @return false if the protocol can't do this, or not now; the host then orders an entry, and reads when it is delivered
+     * @return false if the protocol can't do this, or not now; the host then orders an entry, and reads when it is
+     *     delivered
      */
     default boolean readIndex(long token, long nowNanos) {
         return false;
@@ -142,26 +156,32 @@ public interface Protocol {
     /** Called when the time returned by {@link #nextDeadlineNanos} is reached. */
     void deadline(long nowNanos);
 
-    /** The time of the next call of {@link #deadline}, or {@link Long#MAX_VALUE} for none. The host asks after every call. */
+    /**
+     * The time of the next call of {@link #deadline}, or {@link Long#MAX_VALUE} for none. The host asks after every
+     * call.
+     */
     long nextDeadlineNanos();
 
-    /** Marks the end of a batch of calls. The protocol should now send its pending data, in as few frames as possible. */
+    /**
+     * Marks the end of a batch of calls. The protocol should now send its pending data, in as few frames as possible.
+     */
     void burstEnd(long nowNanos);
 
     /**
-     * Ends the epoch at this member. The protocol delivers and submits nothing more, but answers frames until {@link #close}, so that
-     * others can recover missing blocks.
+     * Ends the epoch at this member. The protocol delivers and submits nothing more, but answers frames until
+     * {@link #close}, so that others can recover missing blocks.
      *
-     * @return this member's submitted blocks that were not delivered, oldest first, each retained once for the caller. They include
-     *     best-effort blocks that were delivered here at once but may be missing at other members, and all blocks after the end of the
-     *     epoch, see {@link ProtocolContext#isOver}
+     * @return this member's submitted blocks that were not delivered, oldest first, each retained once for the caller.
+     *     They include best-effort blocks that were delivered here at once but may be missing at other members, and all
+     *     blocks after the end of the epoch, see {@link ProtocolContext#isOver}
      */
     List<Block> stop();
 
     /**
-     * Returns the blocks that this member holds but has not delivered, and that other members may have delivered. This must not change the
-     * protocol's state. Called when the group is forced to continue with the reachable members, and before a member ends to rejoin, even after an
-     * exception. A protocol that does not support this loses everything that is not delivered here.
+     * Returns the blocks that this member holds but has not delivered, and that other members may have delivered. This
+     * must not change the protocol's state. Called when the group is forced to continue with the reachable members, and
+     * before a member ends to rejoin, even after an exception. A protocol that does not support this loses everything
+     * that is not delivered here.
      */
     default UndeliveredTail salvage() {
         return UndeliveredTail.NONE;
@@ -170,16 +190,19 @@ public interface Protocol {
     /** Releases all slabs. This is the last call. */
     void close();
 
-    /** The member of the current view that decides the order; empty while there is none. A protocol without a leader names the oldest member. */
+    /**
+     * The member of the current view that decides the order; empty while there is none. A protocol without a leader
+     * names the oldest member.
+     */
     default Optional<MemberId> leader(View view) {
         return Optional.of(view.oldest().id());
     }
 
     /**
-     * Information for operators, such as roles, windows and watermarks. The names are sorted and begin with the protocol's type. Monitoring
-     * knows these names, if a protocol has them: {@code TYPE.leader} (identity of the member that decides the order, or {@code none}),
-     * {@code TYPE.window.bytes} (maximum size of this member's blocks in flight), {@code TYPE.window.used.bytes}, and
-     * {@code TYPE.resent.blocks}.
+     * Information for operators, such as roles, windows and watermarks. The names are sorted and begin with the
+     * protocol's type. Monitoring knows these names, if a protocol has them: {@code TYPE.leader} (identity of the
+     * member that decides the order, or {@code none}), {@code TYPE.window.bytes} (maximum size of this member's blocks
+     * in flight), {@code TYPE.window.used.bytes}, and {@code TYPE.resent.blocks}.
      */
     Map<String, String> statistics();
 }

@@ -12,8 +12,9 @@ import org.consort.spi.transport.Channel;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The only way for a {@link Protocol} to act. Implemented by the host. Calls are on the group's thread unless a method says otherwise. The host never calls a method of the protocol from within one,
- * except for {@link Protocol#leader} and {@link Protocol#statistics}.
+ * The only way for a {@link Protocol} to act. Implemented by the host. Calls are on the group's thread unless a method
+ * says otherwise. The host never calls a method of the protocol from within one, except for {@link Protocol#leader} and
+ * {@link Protocol#statistics}.
  */
 @ProviderType
 public interface ProtocolContext {
@@ -29,8 +30,8 @@ public interface ProtocolContext {
     Channel.Offer send(MemberId to, Frame frame);
 
     /**
-     * Returns a frame to fill and {@link #send}. There is only one, and the next call clears it. It begins with the host's own header, so
-     * its length is not zero. The receiver gets only what was appended.
+     * Returns a frame to fill and {@link #send}. There is only one, and the next call clears it. It begins with the
+     * host's own header, so its length is not zero. The receiver gets only what was appended.
      */
     Frame frame();
 
@@ -42,68 +43,80 @@ public interface ProtocolContext {
     void deliver(Block block, long firstIndex);
 
     /**
-     * True after the entry that ends the epoch was delivered. Later entries do not count, and other members drop them. A protocol should deliver
-     * nothing more from then on, until it is stopped. {@link Protocol#stop} then returns all of this member's later blocks, and none is lost.
+     * True after the entry that ends the epoch was delivered. Later entries do not count, and other members drop them.
+     * A protocol should deliver nothing more from then on, until it is stopped. {@link Protocol#stop} then returns all
+     * of this member's later blocks, and none is lost.
      */
     default boolean isOver() {
         return false;
     }
 
-    /** Installs a view that this member is in, or any view before that if it was {@linkplain DurableProtocol#resume resumed}; {@code view.index()} is the next index of the log. */
+    /**
+     * Installs a view that this member is in, or any view before that if it was {@linkplain DurableProtocol#resume
+     * resumed}; {@code view.index()} is the next index of the log.
+     */
     void install(View view);
 
-    /** Reports that this member is no longer in the group: it has left, or was declared dead. The protocol does nothing more. */
+    /**
+     * Reports that this member is no longer in the group: it has left, or was declared dead. The protocol does nothing
+     * more.
+     */
     void excluded(String why);
 
     /**
-     * Reports that the group can't continue or, with an empty reason, that it can again. The reason is a message for operators, and says
-     * which members the group waits for.
+     * Reports that the group can't continue or, with an empty reason, that it can again. The reason is a message for
+     * operators, and says which members the group waits for.
      */
     void stalled(String why);
 
     /**
-     * Records that the group may continue without these members. A protocol calls this before it agrees to a decision that does not need
-     * their agreement. If this node loses power afterwards, the members that were left out learn of it when the node returns, and do not
-     * continue on their own.
+     * Records that the group may continue without these members. A protocol calls this before it agrees to a decision
+     * that does not need their agreement. If this node loses power afterwards, the members that were left out learn of
+     * it when the node returns, and do not continue on their own.
      *
      * <p>A protocol that does not do so must ignore {@link Protocol#diedInContact}.
      *
-     * @return true if the record is stable; if not, the protocol must not agree yet, and asks again at the next {@link Protocol#burstEnd}
+     * @return true if the record is stable; if not, the protocol must not agree yet, and asks again at the next
+     *     {@link Protocol#burstEnd}
      */
     default boolean leavesOut(Collection<MemberId> members) {
         return true;
     }
 
     /**
-     * Withdraws {@link #leavesOut} for a member that has learned of every decision that this one has agreed to. A new view or epoch has the same
-     * effect, so only a protocol that takes decisions within a view needs this.
+     * Withdraws {@link #leavesOut} for a member that has learned of every decision that this one has agreed to. A new
+     * view or epoch has the same effect, so only a protocol that takes decisions within a view needs this.
      */
     default void includes(MemberId member) {}
 
     /**
-     * Reports that the protocol has reorganized itself within the view, and now orders blocks without these members. They stay in the view, and
-     * deliver the same blocks later. Collections of {@linkplain Protocol#vote votes} may be lost, as in a view change.
+     * Reports that the protocol has reorganized itself within the view, and now orders blocks without these members.
+     * They stay in the view, and deliver the same blocks later. Collections of {@linkplain Protocol#vote votes} may be
+     * lost, as in a view change.
      *
      * @param members empty if all members take part
      */
     default void bypassed(List<MemberId> members) {}
 
-    /** Reports the collected answers to a {@linkplain Protocol#vote vote}. This member's host writes them to the log. */
+    /**
+     * Reports the collected answers to a {@linkplain Protocol#vote vote}. This member's host writes them to the log.
+     */
     void collected(Tally tally);
 
     /**
-     * Reports that a read is now linearizable: this member has delivered everything that the group had acknowledged when
-     * {@link Protocol#readIndex} was called. A host that never calls that method need not implement this one.
+     * Reports that a read is now linearizable: this member has delivered everything that the group had acknowledged
+     * when {@link Protocol#readIndex} was called. A host that never calls that method need not implement this one.
      *
      * @param index the last index delivered, which is not less than the last one acknowledged at that time
      */
     default void readable(long token, long index) {}
 
     /**
-     * How long a protocol should wait for a member's answer before it works around that member, for example by electing another leader. The
-     * member stays in the view until it is {@linkplain Protocol#suspect suspected}, which takes much longer. The value can change: the host
-     * adapts it to the pauses that the member has measured of itself, and to the round-trip time. It does not cover pauses of the caller: a
-     * protocol must not count the time for which it did not run itself. The call does not allocate.
+     * How long a protocol should wait for a member's answer before it works around that member, for example by electing
+     * another leader. The member stays in the view until it is {@linkplain Protocol#suspect suspected}, which takes
+     * much longer. The value can change: the host adapts it to the pauses that the member has measured of itself, and
+     * to the round-trip time. It does not cover pauses of the caller: a protocol must not count the time for which it
+     * did not run itself. The call does not allocate.
      *
      * @return a positive time in nanoseconds
      */
@@ -111,27 +124,34 @@ public interface ProtocolContext {
         return 150_000_000L;
     }
 
-    /** How many bytes of entries the members can afford to keep for a slow member. It changes with the members, and with their other groups. */
+    /**
+     * How many bytes of entries the members can afford to keep for a slow member. It changes with the members, and with
+     * their other groups.
+     */
     default long logBudgetBytes() {
         return MemoryShare.LOG.of(MemoryShare.NOMINAL_HEAP_BYTES);
     }
 
-    /** Reports that communication with a member fails although it is not suspected. The host then treats it as suspected. */
+    /**
+     * Reports that communication with a member fails although it is not suspected. The host then treats it as
+     * suspected.
+     */
     void complain(MemberId peer, String why);
 
     /**
-     * Asks for a call of {@link Protocol#burstEnd}, or of {@link Protocol#prepare} before the start. Any thread may call this at any time, even
-     * after {@link Protocol#close}. It never blocks, and several requests may share one call. Only for a protocol that is not
-     * {@linkplain ProtocolFactory#isDeterministic deterministic}.
+     * Asks for a call of {@link Protocol#burstEnd}, or of {@link Protocol#prepare} before the start. Any thread may
+     * call this at any time, even after {@link Protocol#close}. It never blocks, and several requests may share one
+     * call. Only for a protocol that is not {@linkplain ProtocolFactory#isDeterministic deterministic}.
      */
     default void wakeUp() {
         throw new IllegalStateException("a deterministic protocol has no threads");
     }
 
     /**
-     * Creates an empty directory in the node's data directory, which other users can't read. The protocol deletes it when it no longer needs
-     * it. If the process dies first, the node deletes it at its next start. Any thread may call this, and it may block. Only for a protocol that is
-     * not {@linkplain ProtocolFactory#isDeterministic deterministic}.
+     * Creates an empty directory in the node's data directory, which other users can't read. The protocol deletes it
+     * when it no longer needs it. If the process dies first, the node deletes it at its next start. Any thread may call
+     * this, and it may block. Only for a protocol that is not {@linkplain ProtocolFactory#isDeterministic
+     * deterministic}.
      *
      * @throws IOException if the data directory is not writable
      */

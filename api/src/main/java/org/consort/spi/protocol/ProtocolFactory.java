@@ -6,8 +6,8 @@ import org.consort.spi.Settings;
 import org.consort.spi.WireVersion;
 
 /**
- * Creates the protocols of one type. The factory is an OSGi service with the property {@code consort.protocol} (its type), or is found by
- * {@link java.util.ServiceLoader} in a plain JVM.
+ * Creates the protocols of one type. The factory is an OSGi service with the property {@code consort.protocol} (its
+ * type), or is found by {@link java.util.ServiceLoader} in a plain JVM.
  */
 public interface ProtocolFactory {
 
@@ -15,16 +15,16 @@ public interface ProtocolFactory {
     String type();
 
     /**
-     * The version of the protocol's frames. A member with an incompatible version can't join the group, and a bundle can't be updated to one while
-     * the group runs.
+     * The version of the protocol's frames. A member with an incompatible version can't join the group, and a bundle
+     * can't be updated to one while the group runs.
      */
     default WireVersion wire() {
         return WireVersion.FIRST;
     }
 
     /**
-     * Checks that the settings are known, in range, and safe for a view. Called before a group is founded, and before every view that adds or removes
-     * a member.
+     * Checks that the settings are known, in range, and safe for a view. Called before a group is founded, and before
+     * every view that adds or removes a member.
      *
      * @param settings the protocol's own settings, without the prefix
      * @throws IllegalArgumentException says what is wrong, why, and what to set
@@ -32,8 +32,8 @@ public interface ProtocolFactory {
     void validate(Settings settings, View view);
 
     /**
-     * True if protocols with these settings store records on disk. The host then provides the storage, and recovers the group from it after all
-     * members have crashed, see {@link DurableProtocol#resume}.
+     * True if protocols with these settings store records on disk. The host then provides the storage, and recovers the
+     * group from it after all members have crashed, see {@link DurableProtocol#resume}.
      *
      * @param settings settings that were checked before
      */
@@ -42,8 +42,9 @@ public interface ProtocolFactory {
     }
 
     /**
-     * False for an adapter whose engine has its own threads, clocks or files. The host then {@linkplain Protocol#prepare prepares} its instances,
-     * and creates none to warm up the JVM. The test kit runs them in real time, so a failure can't be replayed from a seed.
+     * False for an adapter whose engine has its own threads, clocks or files. The host then
+     * {@linkplain Protocol#prepare prepares} its instances, and creates none to warm up the JVM. The test kit runs them
+     * in real time, so a failure can't be replayed from a seed.
      */
     default boolean isDeterministic() {
         return true;
@@ -52,9 +53,9 @@ public interface ProtocolFactory {
     /**
      * Creates the protocol of one member for one epoch.
      *
-     * <p>The host also creates deterministic instances to warm up the JVM. They have the default settings and invented members, and run on another
-     * thread at the same time as the real ones. So instances must share no mutable state, and must have no effects except through their
-     * {@code context}.
+     * <p>The host also creates deterministic instances to warm up the JVM. They have the default settings and invented
+     * members, and run on another thread at the same time as the real ones. So instances must share no mutable state,
+     * and must have no effects except through their {@code context}.
      *
      * @param settings settings that were checked before
      * @param context a {@link DurableContext} if the settings are {@linkplain #isDurable durable}

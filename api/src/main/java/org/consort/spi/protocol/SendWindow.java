@@ -7,12 +7,14 @@ import org.consort.View;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many bytes of its own blocks a member may have in flight. Whatever exceeds the capacity of the slowest link only waits in queues, ahead of
- * heartbeats, reads and small writes. So the window is what the group delivers of its fastest sender in one round trip plus 20 ms. All members see
- * the same deliveries, so they get the same share. Not thread-safe.
+ * How many bytes of its own blocks a member may have in flight. Whatever exceeds the capacity of the slowest link only
+ * waits in queues, ahead of heartbeats, reads and small writes. So the window is what the group delivers of its fastest
+ * sender in one round trip plus 20 ms. All members see the same deliveries, so they get the same share. Not
+ * thread-safe.
  *
- * <p>The round trip is measured with a block that was sent while the group had no load, and is lowered by any faster one. On a slow link, a full block
- * takes much longer than that. So if a window stays small and full, it assumes the present trip, but at most 60 ms more if others may have caused it.
+ * <p>The round trip is measured with a block that was sent while the group had no load, and is lowered by any faster
+ * one. On a slow link, a full block takes much longer than that. So if a window stays small and full, it assumes the
+ * present trip, but at most 60 ms more if others may have caused it.
  */
 public final class SendWindow {
 
@@ -103,7 +105,8 @@ public final class SendWindow {
     }
 
     /**
-     * Whether the window has been full for a while, blocks take long, and what gets through would not fill links of this rate.
+     * Whether the window has been full for a while, blocks take long, and what gets through would not fill links of
+     * this rate.
      *
      * @param members how many share the links
      */
@@ -173,7 +176,10 @@ public final class SendWindow {
         baseNanos = Math.min(baseNanos, tripNanos);
     }
 
-    /** It exceeds two round trips to any member, and so tells a long distance from a queue behind everybody's first burst. */
+    /**
+     * It exceeds two round trips to any member, and so tells a long distance from a queue behind everybody's first
+     * burst.
+     */
     private long responseNanos() {
         return view.get().members().stream()
                 .mapToLong(member -> context.responseTimeoutNanos(member.id()))

@@ -5,11 +5,12 @@ import org.consort.Delivery;
 import org.consort.View;
 
 /**
- * The entries that a member holds but has not delivered. They are used when the group continues without a quorum, because the missing
- * members may have delivered and acknowledged them.
+ * The entries that a member holds but has not delivered. They are used when the group continues without a quorum,
+ * because the missing members may have delivered and acknowledged them.
  *
- * @param progress ranks the members of an epoch, in lexicographic order. The member with the greatest value holds every entry that any of
- *     them holds and that any member may have delivered. At most 15 numbers. The last is negative if the member has no log that follows its state
+ * @param progress ranks the members of an epoch, in lexicographic order. The member with the greatest value holds every
+ *     entry that any of them holds and that any member may have delivered. At most 15 numbers. The last is negative if
+ *     the member has no log that follows its state
  * @param entries the entries in delivery order; borrowed until the next call of the protocol
  */
 public record UndeliveredTail(List<Long> progress, List<Entry> entries) {

@@ -5,7 +5,8 @@ import org.consort.View;
 import org.consort.VoterId;
 
 /**
- * The voters of a durable group. They outlive views and epochs, so the host passes them from each protocol instance to the next.
+ * The voters of a durable group. They outlive views and epochs, so the host passes them from each protocol instance to
+ * the next.
  *
  * @param ids empty if the group has no fixed voters, or if this member does not know them yet
  */

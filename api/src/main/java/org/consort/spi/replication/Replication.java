@@ -8,19 +8,20 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
 /**
- * The data replication algorithm of one service at one member. It decides how calls are executed. Every member has one, whether it
- * replicates the service or not.
+ * The data replication algorithm of one service at one member. It decides how calls are executed. Every member has one,
+ * whether it replicates the service or not.
  *
- * <p><em>Log events</em> ({@link #ordered}, {@link #received}, {@link #changed}) come in the same order at all members. Only they may
- * change the state that {@link #save} writes. <em>Local events</em> ({@link #executed}, {@link #attempted}) occur only at members that have
- * an object. If they matter to other members, the algorithm has to {@linkplain ReplicationContext#send send a message}. All methods are
- * called on the group's thread, so they must not block. They must not read a clock or a random source.
+ * <p><em>Log events</em> ({@link #ordered}, {@link #received}, {@link #changed}) come in the same order at all members.
+ * Only they may change the state that {@link #save} writes. <em>Local events</em> ({@link #executed},
+ * {@link #attempted}) occur only at members that have an object. If they matter to other members, the algorithm has to
+ * {@linkplain ReplicationContext#send send a message}. All methods are called on the group's thread, so they must not
+ * block. They must not read a clock or a random source.
  */
 public interface Replication {
 
     /**
-     * A call was added to the log, and at least one member replicates the service. {@link ReplicationContext#refuse} may be called only
-     * from this method.
+     * A call was added to the log, and at least one member replicates the service. {@link ReplicationContext#refuse}
+     * may be called only from this method.
      */
     void ordered(ServiceCall call);
 
@@ -34,8 +35,8 @@ public interface Replication {
     void received(MemberId by, ByteReader message, long index);
 
     /**
-     * The replicas of the service or the members of the group have changed. Also called once at the beginning of each incarnation, and
-     * after {@link #restore}.
+     * The replicas of the service or the members of the group have changed. Also called once at the beginning of each
+     * incarnation, and after {@link #restore}.
      *
      * @param replicas the members whose objects serve now, longest-serving first
      * @param present the current members of the group
@@ -43,10 +44,16 @@ public interface Replication {
      */
     void changed(List<MemberId> replicas, List<MemberId> present, long index);
 
-    /** This member's object has executed a call of {@link ReplicationContext#execute}. The calls are reported in their order. */
+    /**
+     * This member's object has executed a call of {@link ReplicationContext#execute}. The calls are reported in their
+     * order.
+     */
     default void executed(ServiceCall call, ByteBuffer result) {}
 
-    /** Called instead of {@link #executed} if the object had executed the call before this member rejoined, and its result is no longer kept. */
+    /**
+     * Called instead of {@link #executed} if the object had executed the call before this member rejoined, and its
+     * result is no longer kept.
+     */
     default void skipped(ServiceCall call) {}
 
     /** This member's object has executed the calls of {@link ReplicationContext#attempt}. */

@@ -2,9 +2,9 @@ package org.consort.spi.replication;
 
 /**
  * Creates a {@link Replication} for each service that uses the algorithm. It is an OSGi service with the property
- * {@code consort.replication} (its name), or is found by {@link java.util.ServiceLoader}, or is passed to {@code Services.install}. Every
- * member of a group must have the algorithms of its services, as it must have the group's models. A member that lacks one can't be in the
- * group.
+ * {@code consort.replication} (its name), or is found by {@link java.util.ServiceLoader}, or is passed to
+ * {@code Services.install}. Every member of a group must have the algorithms of its services, as it must have the
+ * group's models. A member that lacks one can't be in the group.
  */
 public interface ReplicationAlgorithm {
 
@@ -14,6 +14,9 @@ public interface ReplicationAlgorithm {
     /** The name of the algorithm, which registrations and log entries contain. */
     String name();
 
-    /** Creates the algorithm's state for one service at one member, for one incarnation of the member. It starts with an empty state. */
+    /**
+     * Creates the algorithm's state for one service at one member, for one incarnation of the member. It starts with an
+     * empty state.
+     */
     Replication create(ReplicationContext context);
 }

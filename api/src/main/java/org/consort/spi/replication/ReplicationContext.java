@@ -6,11 +6,12 @@ import org.consort.MemberId;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The services that the host offers to a {@link Replication} at its member. All methods must be called on the group's thread.
+ * The services that the host offers to a {@link Replication} at its member. All methods must be called on the group's
+ * thread.
  *
- * <p>The operations of a service ({@link #execute}, {@link #apply}) must be triggered only by log events. Each member keeps a checkpoint of
- * the service's state as bytes, and the operations since. Joiners and objects that are registered later get their state from these. An
- * object applies the operations later, on a worker thread.
+ * <p>The operations of a service ({@link #execute}, {@link #apply}) must be triggered only by log events. Each member
+ * keeps a checkpoint of the service's state as bytes, and the operations since. Joiners and objects that are registered
+ * later get their state from these. An object applies the operations later, on a worker thread.
  */
 @ProviderType
 public interface ReplicationContext {
@@ -35,9 +36,9 @@ public interface ReplicationContext {
     void apply(StateChange change, long index, boolean own);
 
     /**
-     * Makes this member's object execute these calls speculatively, before their outcome is in the log. If the results become too large, it
-     * executes only some of them, but at least one. There can be only one attempt at a time: it ends with {@link #apply} of its change, or
-     * with {@link #discardAttempt}.
+     * Makes this member's object execute these calls speculatively, before their outcome is in the log. If the results
+     * become too large, it executes only some of them, but at least one. There can be only one attempt at a time: it
+     * ends with {@link #apply} of its change, or with {@link #discardAttempt}.
      */
     void attempt(List<ServiceCall> calls);
 
@@ -45,7 +46,8 @@ public interface ReplicationContext {
     void discardAttempt();
 
     /**
-     * Submits a message to the log. It is repeated until it is ordered, or until this member's object stops serving. Messages may be reordered.
+     * Submits a message to the log. It is repeated until it is ordered, or until this member's object stops serving.
+     * Messages may be reordered.
      *
      * @param message copied; {@link Replication#received} receives it
      */
@@ -67,8 +69,8 @@ public interface ReplicationContext {
     void demote(MemberId member, String why);
 
     /**
-     * Counts that a member's results differ from the majority's, and ejects the member if {@link #ejectsOnMismatch} is true. Call this only
-     * while handling a log event.
+     * Counts that a member's results differ from the majority's, and ejects the member if {@link #ejectsOnMismatch} is
+     * true. Call this only while handling a log event.
      */
     void mismatch(MemberId member, String why);
 }

@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves the type variables of a generic type, for encodings that need the types of its components. In {@code Pair<String, Integer>}, for
- * example, the variables of the record {@code Pair<A, B>} resolve to {@code String} and {@code Integer}. Immutable.
+ * Resolves the type variables of a generic type, for encodings that need the types of its components. In
+ * {@code Pair<String, Integer>}, for example, the variables of the record {@code Pair<A, B>} resolve to {@code String}
+ * and {@code Integer}. Immutable.
  */
 public final class TypeArguments {
 
@@ -72,7 +73,8 @@ public final class TypeArguments {
     }
 
     /**
-     * Replaces the type variables in a type. Variables without an argument, and wildcards, are replaced by the class or interface that they extend.
+     * Replaces the type variables in a type. Variables without an argument, and wildcards, are replaced by the class or
+     * interface that they extend.
      *
      * @return a class, a parameterized type, or an array of one
      */

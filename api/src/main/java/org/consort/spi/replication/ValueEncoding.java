@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes arguments and results of services as bytes, by the types that the interface declares. Equal values must have equal bytes; otherwise results
- * can't be compared. Thread-safe.
+ * Encodes arguments and results of services as bytes, by the types that the interface declares. Equal values must have
+ * equal bytes; otherwise results can't be compared. Thread-safe.
  */
 public interface ValueEncoding {
 
@@ -31,7 +31,8 @@ public interface ValueEncoding {
     void write(@Nullable Object value, Type type, OutputStream out) throws IOException;
 
     /**
-     * Reads a value from the buffer's position, and advances it. The bytes are not trusted: check each length before you allocate memory.
+     * Reads a value from the buffer's position, and advances it. The bytes are not trusted: check each length before
+     * you allocate memory.
      *
      * @throws IllegalArgumentException if they are invalid
      */

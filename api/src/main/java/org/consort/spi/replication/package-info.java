@@ -1,9 +1,9 @@
 /**
- * The SPI for data replication algorithms, which keep the objects of a replicated service consistent. Consort's own algorithms, {@code active} and
- * {@code hot-standby}, use the same SPI.
+ * The SPI for data replication algorithms, which keep the objects of a replicated service consistent. Consort's own
+ * algorithms, {@code active} and {@code hot-standby}, use the same SPI.
  *
- * <p>Start with {@link org.consort.spi.replication.Replication}: a deterministic state machine over the log entries of one service. The host decides
- * which members replicate the service, transfers its state, and answers the callers.
+ * <p>Start with {@link org.consort.spi.replication.Replication}: a deterministic state machine over the log entries of
+ * one service. The host decides which members replicate the service, transfers its state, and answers the callers.
  */
 @Export
 @Version("0.1.0")

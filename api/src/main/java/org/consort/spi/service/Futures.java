@@ -9,8 +9,9 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between {@link CompletableFuture} and the other types that asynchronous methods of a service may return. It uses OSGi's {@code Promise} by
- * reflection, because only some applications have that class, and each bundle may see its own.
+ * Converts between {@link CompletableFuture} and the other types that asynchronous methods of a service may return. It
+ * uses OSGi's {@code Promise} by reflection, because only some applications have that class, and each bundle may see
+ * its own.
  */
 public final class Futures {
 

@@ -17,8 +17,8 @@ import org.consort.spi.replication.TypeArguments;
 import org.consort.spi.replication.ValueEncoding;
 
 /**
- * The callable methods of a service's interface, including inherited ones. Each method appears once, with its type variables resolved.
- * Thread-safe.
+ * The callable methods of a service's interface, including inherited ones. Each method appears once, with its type
+ * variables resolved. Thread-safe.
  */
 public final class ServiceInterface {
 

@@ -5,7 +5,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The operations that the proxy of a service needs. Every {@link org.consort.service.Services} also implements this interface. Thread-safe. */
+/**
+ * The operations that the proxy of a service needs. Every {@link org.consort.service.Services} also implements this
+ * interface. Thread-safe.
+ */
 @ProviderType
 public interface ServiceInvoker {
 
@@ -27,25 +30,27 @@ public interface ServiceInvoker {
     /**
      * Calls a service with JSON values, without blocking.
      *
-     * @return a future that completes on the callback thread, with the result as a JSON value. It fails with an {@link IllegalArgumentException} if the
-     *     arguments do not fit the method, with a {@link org.consort.service.ServiceInvocationException} if the method throws, or with a
-     *     {@link org.consort.ConsortException}. A repeated call waits 5 s for the first one's result, and then has an unknown outcome
+     * @return a future that completes on the callback thread, with the result as a JSON value. It fails with an
+     *     {@link IllegalArgumentException} if the arguments do not fit the method, with a
+     *     {@link org.consort.service.ServiceInvocationException} if the method throws, or with a
+     *     {@link org.consort.ConsortException}. A repeated call waits 5 s for the first one's result, and then has an
+     *     unknown outcome
      */
     CompletableFuture<Object> invoke(JsonCall call);
 
     /**
      * Asks a service for its methods. This is a call, too.
      *
-     * @return the JSON value {@code {"methods": {NAME: {"signature": …, "arguments": SCHEMA, "result": SCHEMA}}, "schemas": {…}}}, with JSON Schemas that
-     *     refer to {@code schemas} as {@code #/components/schemas/}
+     * @return the JSON value {@code {"methods": {NAME: {"signature": …, "arguments": SCHEMA, "result": SCHEMA}},
+     *     "schemas": {…}}}, with JSON Schemas that refer to {@code schemas} as {@code #/components/schemas/}
      */
     CompletableFuture<Object> describe(String service);
 
     /**
      * Calls a service and waits for the result. Do not call this on the group's thread.
      *
-     * @throws Throwable the exception with which {@link #invoke} would complete. After the timeout, the exception reports that the call
-     *     may have been executed
+     * @throws Throwable the exception with which {@link #invoke} would complete. After the timeout, the exception
+     *     reports that the call may have been executed
      */
     @Nullable
     Object await(Invocation invocation, Duration timeout) throws Throwable;

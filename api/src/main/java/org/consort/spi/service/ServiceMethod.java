@@ -27,7 +27,10 @@ public record ServiceMethod(
         exceptionTypes = List.copyOf(exceptionTypes);
     }
 
-    /** Whether it returns a {@link CompletableFuture}, {@link CompletionStage}, {@link Future} or OSGi {@code Promise}, so that calls do not block. */
+    /**
+     * Whether it returns a {@link CompletableFuture}, {@link CompletionStage}, {@link Future} or OSGi {@code Promise},
+     * so that calls do not block.
+     */
     public boolean isAsynchronous() {
         Class<?> type = TypeArguments.raw(returnType);
         return type == CompletableFuture.class

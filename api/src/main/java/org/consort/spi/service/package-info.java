@@ -1,6 +1,6 @@
 /**
- * The interface between the proxy of a service and the model that implements {@link org.consort.service.Services}. Applications do
- * not use this package.
+ * The interface between the proxy of a service and the model that implements {@link org.consort.service.Services}.
+ * Applications do not use this package.
  *
  * <p>Start with {@link org.consort.spi.service.ServiceInvoker}.
  */

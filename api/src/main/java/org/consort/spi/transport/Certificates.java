@@ -25,8 +25,8 @@ import org.consort.internal.PrivateFile;
 import org.consort.spi.transport.LinkAuthenticator.Denied;
 
 /**
- * The certificate of this node, and the certificates that it trusts. A certificate belongs to a member if the member's name is its common name, or
- * one of its alternative names of type DNS. Thread-safe.
+ * The certificate of this node, and the certificates that it trusts. A certificate belongs to a member if the member's
+ * name is its common name, or one of its alternative names of type DNS. Thread-safe.
  *
  * @param key this node's private key
  * @param chain its certificate, and those that lead to one that others trust

@@ -8,11 +8,11 @@ import org.consort.spi.Frame;
 /**
  * One group's use of a transport: one-way links from this member to others, and from others to this member.
  *
- * <p><b>Frames</b> from one member to another arrive whole, in order and at most once while a link is up. When a link breaks, the last frames may be
- * lost, and both ends are notified. A new link carries no frames of the old one.
+ * <p><b>Frames</b> from one member to another arrive whole, in order and at most once while a link is up. When a link
+ * breaks, the last frames may be lost, and both ends are notified. A new link carries no frames of the old one.
  *
- * <p><b>Thread</b>: every method must be called on the channel's own thread, {@link #thread()}, which also makes all calls of the handler. So there
- * is no queue between the network and the handler.
+ * <p><b>Thread</b>: every method must be called on the channel's own thread, {@link #thread()}, which also makes all
+ * calls of the handler. So there is no queue between the network and the handler.
  */
 public interface Channel {
 
@@ -35,31 +35,34 @@ public interface Channel {
     GroupThread thread();
 
     /**
-     * Keeps an outgoing link to this member at this address. Dials at once, and reconnects whenever the link breaks, until {@link #disconnect}. A new
-     * address for the same member replaces the old one.
+     * Keeps an outgoing link to this member at this address. Dials at once, and reconnects whenever the link breaks,
+     * until {@link #disconnect}. A new address for the same member replaces the old one.
      */
     void connect(MemberId peer, String address);
 
     /**
-     * Dials an address once to find out which member is there. {@link ChannelHandler#greeted} or {@link ChannelHandler#refused} reports the result.
-     * Opens no link.
+     * Dials an address once to find out which member is there. {@link ChannelHandler#greeted} or
+     * {@link ChannelHandler#refused} reports the result. Opens no link.
      */
     void greet(String address);
 
-    /** Closes the outgoing link to this member, without a call of {@link ChannelHandler#linkDown}, and does not reconnect. */
+    /**
+     * Closes the outgoing link to this member, without a call of {@link ChannelHandler#linkDown}, and does not
+     * reconnect.
+     */
     void disconnect(MemberId peer);
 
     /**
-     * Closes the link from this member, because the member has sent something that it must not send. {@link ChannelHandler#inboundDown} follows, and
-     * the member can dial again.
+     * Closes the link from this member, because the member has sent something that it must not send.
+     * {@link ChannelHandler#inboundDown} follows, and the member can dial again.
      *
      * @param why the reason, as a message for operators
      */
     void cut(MemberId peer, String why);
 
     /**
-     * Sends a frame over the outgoing link. The caller can reuse the frame when this returns. Frames are collected, and sent when the handler returns
-     * from {@link ChannelHandler#burstEnd}, or sooner.
+     * Sends a frame over the outgoing link. The caller can reuse the frame when this returns. Frames are collected, and
+     * sent when the handler returns from {@link ChannelHandler#burstEnd}, or sooner.
      *
      * @throws IllegalArgumentException if the frame is larger than the channel's limit
      */
@@ -69,12 +72,12 @@ public interface Channel {
     boolean isWritable(MemberId to);
 
     /**
-     * Returns the message with which another process can report that this member has crashed. That process connects to the address of
-     * another member over TCP, sends the message, and tries again until it receives a byte in return. The channel there then calls
-     * {@link ChannelHandler#reported}. May be called from any thread.
+     * Returns the message with which another process can report that this member has crashed. That process connects to
+     * the address of another member over TCP, sends the message, and tries again until it receives a byte in return.
+     * The channel there then calls {@link ChannelHandler#reported}. May be called from any thread.
      *
-     * <p>A transport with certificates signs the message. It is valid only as long as the member's current certificate is trusted, so a
-     * long-running member has to get a new message from time to time.
+     * <p>A transport with certificates signs the message. It is valid only as long as the member's current certificate
+     * is trusted, so a long-running member has to get a new message from time to time.
      *
      * @param content at most {@link #REPORT_LIMIT_BYTES}; if the channel has a {@link LinkAuthenticator},
      *     {@link LinkAuthenticator#TOKEN_LIMIT} more, for a proof
@@ -89,11 +92,12 @@ public interface Channel {
     void close();
 
     /**
-     * Releases all slabs that the handler may also hold: those in which frames were delivered, and those that wait to be sent. The channel continues,
-     * and uses other memory for later frames. A group calls this before it moves to another channel's thread with the data that it has kept, because
-     * a slab may only be used by one thread.
+     * Releases all slabs that the handler may also hold: those in which frames were delivered, and those that wait to
+     * be sent. The channel continues, and uses other memory for later frames. A group calls this before it moves to
+     * another channel's thread with the data that it has kept, because a slab may only be used by one thread.
      *
-     * @return completes on the channel's thread, never during the call, and in bounded time: a link that accepts no more bytes is closed
+     * @return completes on the channel's thread, never during the call, and in bounded time: a link that accepts no
+     *     more bytes is closed
      */
     CompletableFuture<Void> releaseSlabs();
 }

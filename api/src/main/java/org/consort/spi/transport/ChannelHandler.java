@@ -4,7 +4,8 @@ import org.consort.MemberId;
 import org.consort.spi.Slab;
 
 /**
- * The group's side of a {@link Channel}. Every call is made on the channel's thread, and none during a call of a channel method.
+ * The group's side of a {@link Channel}. Every call is made on the channel's thread, and none during a call of a
+ * channel method.
  *
  * <p>By default, each method does nothing.
  */
@@ -26,14 +27,18 @@ public interface ChannelHandler {
     default void inboundDown(MemberId peer, String why) {}
 
     /**
-     * A frame has arrived. The slab is borrowed for the call. The handler may overwrite the frame's bytes, for example to decrypt them in place.
+     * A frame has arrived. The slab is borrowed for the call. The handler may overwrite the frame's bytes, for example
+     * to decrypt them in place.
      *
      * @param offset offset of the frame in the slab
      * @param length its length, at most the frame limit
      */
     default void frame(MemberId from, Slab slab, int offset, int length) {}
 
-    /** Marks the end of a batch: all frames of one read were delivered, or a task has run. The handler should now send its pending data. */
+    /**
+     * Marks the end of a batch: all frames of one read were delivered, or a task has run. The handler should now send
+     * its pending data.
+     */
     default void burstEnd() {}
 
     /** The link has room again after {@link Channel.Offer#BUSY}. */
@@ -43,8 +48,9 @@ public interface ChannelHandler {
     default void crashed(MemberId peer, CrashEvidence evidence) {}
 
     /**
-     * Another process reports that this member has ended, see {@link Channel#crashReport}. Reports may come more than once. If neither the
-     * transport has certificates nor the channel a {@link LinkAuthenticator}, anybody who can reach the port can send them.
+     * Another process reports that this member has ended, see {@link Channel#crashReport}. Reports may come more than
+     * once. If neither the transport has certificates nor the channel a {@link LinkAuthenticator}, anybody who can
+     * reach the port can send them.
      *
      * @param content the last content that the member passed to {@link Channel#crashReport}
      */
@@ -53,7 +59,10 @@ public interface ChannelHandler {
     /** {@link Channel#greet} has found a node that is in this group, or wants to join it. */
     default void greeted(String address, MemberId peer) {}
 
-    /** {@link Channel#greet} was refused, or the member that was dialled has refused the link. The reason is a message for operators. */
+    /**
+     * {@link Channel#greet} was refused, or the member that was dialled has refused the link. The reason is a message
+     * for operators.
+     */
     default void refused(String address, ConnectFailure failure, String why) {}
 
     /** The time that was set with {@link GroupThread#wakeAt} is reached. */
@@ -75,15 +84,19 @@ public interface ChannelHandler {
         INCOMPATIBLE,
         /** This is the address of this node. */
         SELF,
-        /** A node of the group is there, but with another security level, or one of the two nodes does not trust the other. */
+        /**
+         * A node of the group is there, but with another security level, or one of the two nodes does not trust the
+         * other.
+         */
         DENIED,
         /** The address is invalid. This is an error in this node's configuration. */
         NO_ADDRESS
     }
 
     /**
-     * The channel's thread was {@linkplain GroupThread#abandon abandoned}. This last call comes from another thread, possibly in place of {@link #opened}.
-     * The channel must not be used any more, not even closed, and its peers are not told. The group may open another one.
+     * The channel's thread was {@linkplain GroupThread#abandon abandoned}. This last call comes from another thread,
+     * possibly in place of {@link #opened}. The channel must not be used any more, not even closed, and its peers are
+     * not told. The group may open another one.
      */
     default void threadLost() {}
 }

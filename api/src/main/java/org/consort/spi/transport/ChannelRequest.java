@@ -6,10 +6,12 @@ import org.consort.MemberId;
 /**
  * The parameters with which a group opens a channel.
  *
- * @param group name of the group; for a channel with authentication, followed by {@link #LEVEL_MARK} and the security level
+ * @param group name of the group; for a channel with authentication, followed by {@link #LEVEL_MARK} and the security
+ *     level
  * @param self identity of this node in the group, which every handshake contains
  * @param frameLimitBytes maximum size of a frame; a larger one from the network is invalid, and closes its link
- * @param probeNanos interval in which the channel tries to reconnect a link, in nanoseconds; the first attempt is made at once
+ * @param probeNanos interval in which the channel tries to reconnect a link, in nanoseconds; the first attempt is made
+ *     at once
  * @param authenticator authenticates the other end of each link; empty if there is no authentication
  */
 public record ChannelRequest(

@@ -4,13 +4,14 @@ import org.consort.MemberId;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Authenticates the other end of a link during the transport's handshake: it must belong to the group. The transport carries the tokens and
- * enforces the result, but never sees a key. Thread-safe.
+ * Authenticates the other end of a link during the transport's handshake: it must belong to the group. The transport
+ * carries the tokens and enforces the result, but never sees a key. Thread-safe.
  *
- * <p>An exchange has four tokens. The dialling side sends its {@link Dialled#opening} with its handshake, and receives the other side's
- * {@link Accepted#challenge}. It sends a {@link Dialled#proof}, and receives the response with the other side's
- * {@link Accepted#confirmation}. The dialled side reveals nothing about the group, in particular no member's name, before it has checked
- * the proof. The dialling side ignores a response until it has checked the confirmation.
+ * <p>An exchange has four tokens. The dialling side sends its {@link Dialled#opening} with its handshake, and receives
+ * the other side's {@link Accepted#challenge}. It sends a {@link Dialled#proof}, and receives the response with the
+ * other side's {@link Accepted#confirmation}. The dialled side reveals nothing about the group, in particular no
+ * member's name, before it has checked the proof. The dialling side ignores a response until it has checked the
+ * confirmation.
  */
 @ProviderType
 public interface LinkAuthenticator {
@@ -53,7 +54,9 @@ public interface LinkAuthenticator {
          */
         void checkConfirmation(MemberId who, byte[] answer, byte[] confirmation) throws Denied;
 
-        /** The link to this member is up. Called on the channel's thread, right before {@link ChannelHandler#linkUp}. */
+        /**
+         * The link to this member is up. Called on the channel's thread, right before {@link ChannelHandler#linkUp}.
+         */
         void established(MemberId peer);
     }
 
@@ -80,7 +83,10 @@ public interface LinkAuthenticator {
          */
         byte[] confirmation(byte[] answer);
 
-        /** The link from this member is up. Called on the channel's thread, right before {@link ChannelHandler#inboundUp}. */
+        /**
+         * The link from this member is up. Called on the channel's thread, right before
+         * {@link ChannelHandler#inboundUp}.
+         */
         void established(MemberId peer);
     }
 

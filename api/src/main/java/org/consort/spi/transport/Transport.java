@@ -3,8 +3,8 @@ package org.consort.spi.transport;
 import java.util.Map;
 
 /**
- * An open transport on this node, such as TCP or Aeron. All groups of the node share its port, and each handshake names the group. As an
- * OSGi service it has the properties {@code consort.transport} (its type) and {@code consort.address}.
+ * An open transport on this node, such as TCP or Aeron. All groups of the node share its port, and each handshake names
+ * the group. As an OSGi service it has the properties {@code consort.transport} (its type) and {@code consort.address}.
  *
  * <p>Thread-safe.
  */
@@ -17,29 +17,31 @@ public interface Transport extends AutoCloseable {
     String address();
 
     /**
-     * Opens a channel for one group. From now on, links that name the group are accepted. The first call on the channel's thread is
-     * {@link ChannelHandler#opened}.
+     * Opens a channel for one group. From now on, links that name the group are accepted. The first call on the
+     * channel's thread is {@link ChannelHandler#opened}.
      *
      * @throws IllegalStateException if the group has a channel already, or the transport is closed
      */
     Channel open(ChannelRequest request, ChannelHandler handler);
 
     /**
-     * True if processes on other machines can reach the port and open links. A group uses such a transport only if a security level protects it, or
-     * if its configuration says that it needs no protection.
+     * True if processes on other machines can reach the port and open links. A group uses such a transport only if a
+     * security level protects it, or if its configuration says that it needs no protection.
      */
     default boolean isExposed() {
         return false;
     }
 
-    /** Statistics since the transport was opened, for operators and for monitoring. The names depend on the transport. */
+    /**
+     * Statistics since the transport was opened, for operators and for monitoring. The names depend on the transport.
+     */
     default Map<String, String> statistics() {
         return Map.of();
     }
 
     /**
-     * Says goodbye to all peers, so that none of them mistakes the closed port for a crash. Then closes all channels, ports and threads,
-     * and waits until that is done.
+     * Says goodbye to all peers, so that none of them mistakes the closed port for a crash. Then closes all channels,
+     * ports and threads, and waits until that is done.
      */
     @Override
     void close();

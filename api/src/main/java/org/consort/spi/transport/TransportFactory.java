@@ -3,8 +3,8 @@ package org.consort.spi.transport;
 import org.consort.spi.Settings;
 
 /**
- * Creates transports of one type. Found by {@link java.util.ServiceLoader} in a plain JVM. In an OSGi container, the configured {@link Transport}s
- * are services themselves.
+ * Creates transports of one type. Found by {@link java.util.ServiceLoader} in a plain JVM. In an OSGi container, the
+ * configured {@link Transport}s are services themselves.
  */
 public interface TransportFactory {
 
@@ -12,7 +12,8 @@ public interface TransportFactory {
     String type();
 
     /**
-     * Checks settings without opening anything. A container calls this before it closes the transport that they replace.
+     * Checks settings without opening anything. A container calls this before it closes the transport that they
+     * replace.
      *
      * @throws IllegalArgumentException for an unknown or invalid setting
      */

@@ -1,5 +1,6 @@
 /**
- * The SPI for transports. A {@link org.consort.spi.transport.Transport} moves frames between members. Loss is normal and never an exception.
+ * The SPI for transports. A {@link org.consort.spi.transport.Transport} moves frames between members. Loss is normal
+ * and never an exception.
  *
  * <p>Start with {@link org.consort.spi.transport.Channel}. Test an implementation with the contract suite
  * {@code org.consort.testkit.transport.TransportContract}.

@@ -33,9 +33,10 @@ import org.osgi.service.component.annotations.Reference;
 /**
  * Submits the lines that the driver sends as changes of type {@code demo.line}, and answers the driver's requests.
  *
- * <p>Requests: {@code line TOKEN NUMBER TEXT}, {@code ask NUMBER…}, {@code progress}, {@code gap ID FROM TO}, {@code stack PROTOCOL}, {@code pauses},
- * {@code report}, {@code stay}. Reports: {@code done}, {@code rejected} and {@code unknown} for each line, {@code state}, {@code view}, and answers
- * to the other requests. When the driver ends, its containers stop too, unless it has sent {@code stay}.
+ * <p>Requests: {@code line TOKEN NUMBER TEXT}, {@code ask NUMBER…}, {@code progress}, {@code gap ID FROM TO},
+ * {@code stack PROTOCOL}, {@code pauses}, {@code report}, {@code stay}. Reports: {@code done}, {@code rejected} and
+ * {@code unknown} for each line, {@code state}, {@code view}, and answers to the other requests. When the driver ends,
+ * its containers stop too, unless it has sent {@code stay}.
  */
 @Component(
         service = DemoMember.class,
@@ -153,8 +154,7 @@ public final class DemoMember implements GroupListener {
     }
 
     private void change(String protocol) {
-        Outcome.of(group.changeStack(ProtocolStack.of(protocol)))
-                .thenAccept(outcome -> link.send("stack " + outcome));
+        Outcome.of(group.changeStack(ProtocolStack.of(protocol))).thenAccept(outcome -> link.send("stack " + outcome));
     }
 
     /**

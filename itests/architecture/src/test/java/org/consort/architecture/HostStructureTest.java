@@ -57,7 +57,10 @@ class HostStructureTest {
             .map(HOST::concat)
             .toList();
 
-    /** Which of the membership packages use which: 22 of their 36 pairs. Only {@code member}, which assembles the parts, uses all. */
+    /**
+     * Which of the membership packages use which: 22 of their 36 pairs. Only {@code member}, which assembles the parts,
+     * uses all.
+     */
     private static final Map<String, Set<String>> MEMBERSHIP = Map.ofEntries(
             entry("peers", Set.of()),
             entry("epochs", Set.of()),

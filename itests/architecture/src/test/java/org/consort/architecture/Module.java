@@ -107,7 +107,8 @@ record Module(String path, Path folder) {
         Path target = classFolder();
         boolean hasTypes = mainSources().stream().anyMatch(source -> !source.endsWith("package-info.java"));
         Set<String> packages = mainSources().stream().map(this::packageOf).collect(Collectors.toSet());
-        JavaClasses found = imported.that(DescribedPredicate.describe("its own", type -> packages.contains(type.getPackageName())));
+        JavaClasses found =
+                imported.that(DescribedPredicate.describe("its own", type -> packages.contains(type.getPackageName())));
         if (hasTypes && found.isEmpty()) {
             throw new IllegalStateException("no classes of " + path + " found in " + target
                     + ": run the build from the root of the repository; a new module is also a dependency in "

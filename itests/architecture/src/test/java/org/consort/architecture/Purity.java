@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** The rules that keep protocols and abstractions deterministic: the same calls give the same effects, on any machine. */
+/**
+ * The rules that keep protocols and abstractions deterministic: the same calls give the same effects, on any machine.
+ */
 final class Purity {
 
     private static final List<String> PACKAGES = List.of(
@@ -62,8 +64,9 @@ final class Purity {
             "java.util.concurrent.CompletableFuture.delayedExecutor");
 
     /**
-     * Snapshots are written and read on a thread of the host's: code that is interrupted there must restore the interrupt flag. A replicated object that
-     * runs on such a thread may leave the flag set, and it must be cleared for the next one.
+     * Snapshots are written and read on a thread of the host's: code that is interrupted there must restore the
+     * interrupt flag. A replicated object that runs on such a thread may leave the flag set, and it must be cleared for
+     * the next one.
      */
     private static final Set<String> THREAD_CALLS = Set.of("currentThread", "interrupt", "interrupted");
 

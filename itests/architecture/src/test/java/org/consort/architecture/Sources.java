@@ -100,8 +100,8 @@ final class Sources {
     }
 
     /**
-     * Public types and methods of these files that lack a Javadoc with a first sentence. A test in a contract that others inherit
-     * needs none: its name is a sentence already.
+     * Public types and methods of these files that lack a Javadoc with a first sentence. A test in a contract that
+     * others inherit needs none: its name is a sentence already.
      */
     static List<String> undocumented(List<SourceFile> files) {
         List<String> wrong = new ArrayList<>();

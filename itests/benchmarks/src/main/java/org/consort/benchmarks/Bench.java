@@ -5,7 +5,10 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
-/** The command line: one measured run, one line of {@code key=value}. {@code docs/internals/benchmarks.md} explains the keys. */
+/**
+ * The command line: one measured run, one line of {@code key=value}. {@code docs/internals/benchmarks.md} explains the
+ * keys.
+ */
 public final class Bench {
 
     private static final String USAGE = """

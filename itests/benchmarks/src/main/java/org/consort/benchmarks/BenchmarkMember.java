@@ -16,7 +16,10 @@ import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
 import org.consort.processes.Await;
 
-/** One member process: takes commands on its standard input, answers on its standard output. See {@link MemberProcesses}. */
+/**
+ * One member process: takes commands on its standard input, answers on its standard output. See
+ * {@link MemberProcesses}.
+ */
 final class BenchmarkMember {
 
     /** Deliveries of the measured window that were in flight at its end are counted by then. */

@@ -22,8 +22,8 @@ import org.consort.objects.DistributedLock;
 import org.consort.objects.DistributedMap;
 
 /**
- * Consort as an application without a model uses it: submits to the group, and listens on the thread for callbacks. With
- * {@code slow=MICROS}, the first member's listener takes that long over each message.
+ * Consort as an application without a model uses it: submits to the group, and listens on the thread for callbacks.
+ * With {@code slow=MICROS}, the first member's listener takes that long over each message.
  */
 final class ConsortApiAdapter implements ProductAdapter {
 

@@ -11,8 +11,8 @@ import org.consort.GroupSettings;
 import org.consort.NodeSettings;
 
 /**
- * The settings of a member of Consort. Options with a dot go to the group; those that begin with the transport's name go to
- * that.
+ * The settings of a member of Consort. Options with a dot go to the group; those that begin with the transport's name
+ * go to that.
  */
 final class ConsortSettings {
 

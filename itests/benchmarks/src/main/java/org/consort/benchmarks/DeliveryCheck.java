@@ -17,7 +17,10 @@ final class DeliveryCheck {
         this.tallies = tallies;
     }
 
-    /** Stops the senders, and waits until all members have everything. The wait has a limit, since something may be lost. */
+    /**
+     * Stops the senders, and waits until all members have everything. The wait has a limit, since something may be
+     * lost.
+     */
     static DeliveryCheck of(MemberProcesses members) throws IOException, InterruptedException {
         members.sendToAll("STOP");
         long end = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
@@ -32,8 +35,8 @@ final class DeliveryCheck {
     }
 
     /**
-     * The keys order, bad, dups, lost and refused. Order is {@code same} if all members delivered the same messages in the same
-     * order to the last one, {@code DIFFERS} if not, and {@code unfinished} if some lack messages at the end.
+     * The keys order, bad, dups, lost and refused. Order is {@code same} if all members delivered the same messages in
+     * the same order to the last one, {@code DIFFERS} if not, and {@code unfinished} if some lack messages at the end.
      */
     ResultLine line(boolean ordersTotally) {
         long lost = tallies.stream()

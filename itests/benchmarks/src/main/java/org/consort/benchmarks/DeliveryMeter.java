@@ -3,8 +3,8 @@ package org.consort.benchmarks;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts, checks and times what a member delivers. Needs no lock, since a product delivers one message after the other; other
- * threads read {@link #total} first, and then see all that was written before it.
+ * Counts, checks and times what a member delivers. Needs no lock, since a product delivers one message after the other;
+ * other threads read {@link #total} first, and then see all that was written before it.
  */
 final class DeliveryMeter implements ProductAdapter.Sink {
 

@@ -37,8 +37,9 @@ import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.TransportFactory;
 
 /**
- * Compares direct messages with a raw link of the same transport, between the same two processes: {@code DirectMessageRates TRANSPORT}. The samples of
- * all variants alternate. The raw link neither copies nor acknowledges anything, and both its ends run on the transport's thread.
+ * Compares direct messages with a raw link of the same transport, between the same two processes:
+ * {@code DirectMessageRates TRANSPORT}. The samples of all variants alternate. The raw link neither copies nor
+ * acknowledges anything, and both its ends run on the transport's thread.
  */
 public final class DirectMessageRates {
 

@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 import org.consort.processes.Await;
 
 /**
- * etcd as shipped, with its log on disk: each member has a server of the cluster, a process that dies with it, and is a client of that one. It has a
- * map and no messages. The program {@code etcd} has to be installed.
+ * etcd as shipped, with its log on disk: each member has a server of the cluster, a process that dies with it, and is a
+ * client of that one. It has a map and no messages. The program {@code etcd} has to be installed.
  */
 final class EtcdAdapter implements ProductAdapter {
 

@@ -17,7 +17,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Rows of etcd, by its gRPC interface. Messages are written field by field: there are two, and no generated code is needed for them. */
+/**
+ * Rows of etcd, by its gRPC interface. Messages are written field by field: there are two, and no generated code is
+ * needed for them.
+ */
 final class EtcdMap implements ReplicatedMap {
 
     private static final String KEYS = "bench/";

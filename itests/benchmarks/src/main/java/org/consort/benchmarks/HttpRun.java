@@ -10,7 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.consort.processes.Await;
 
-/** Clients of the HTTP API of one node, in a group of three containers: how many requests are answered, and whether the group notices. */
+/**
+ * Clients of the HTTP API of one node, in a group of three containers: how many requests are answered, and whether the
+ * group notices.
+ */
 final class HttpRun {
 
     private static final int MEMBERS = 3;

@@ -13,12 +13,18 @@ import org.jgroups.protocols.FD_SOCK2;
 import org.jgroups.protocols.TCPPING;
 import org.jgroups.protocols.pbcast.GMS;
 
-/** One of two processes that join some groups, and then do nothing. With one group, Consort's member is the example of the README. */
+/**
+ * One of two processes that join some groups, and then do nothing. With one group, Consort's member is the example of
+ * the README.
+ */
 final class IdleMember {
 
     private IdleMember() {}
 
-    /** Arguments: the product, the index of the member, the first port, and the number of groups. Prints JOINED, and waits for the end of its input. */
+    /**
+     * Arguments: the product, the index of the member, the first port, and the number of groups. Prints JOINED, and
+     * waits for the end of its input.
+     */
     public static void main(String[] arguments) throws Exception {
         Thread.currentThread().setUncaughtExceptionHandler((main, e) -> System.out.println("FAILED " + e));
         int index = Integer.parseInt(arguments[1]);

@@ -19,7 +19,10 @@ import org.consort.processes.ProcessCluster;
 import org.consort.processes.Program;
 import org.consort.spi.Settings;
 
-/** Measures what nodes cost while nobody uses them: processor time, resident memory and threads, including helper processes. Linux only. */
+/**
+ * Measures what nodes cost while nobody uses them: processor time, resident memory and threads, including helper
+ * processes. Linux only.
+ */
 final class IdleRun {
 
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(180);

@@ -6,7 +6,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.consort.processes.Await;
 
-/** The parts of a JGroups configuration that both of its adapters share: what tcp.xml ships with, and the options of a run. */
+/**
+ * The parts of a JGroups configuration that both of its adapters share: what tcp.xml ships with, and the options of a
+ * run.
+ */
 final class JGroupsStack {
 
     static final Set<String> OPTIONS = Set.of("nodelay", "bundler", "vthreads", "credits");
@@ -50,7 +53,10 @@ final class JGroupsStack {
                 """;
     }
 
-    /** In this order: with UFC below MFC, credits that MFC sends wait for credits of UFC, and the group stalls for seconds. */
+    /**
+     * In this order: with UFC below MFC, credits that MFC sends wait for credits of UFC, and the group stalls for
+     * seconds.
+     */
     static String credits(MemberLocation location) {
         return """
                 <MFC max_credits="%1$s" min_threshold="0.4"/><UFC max_credits="%1$s" min_threshold="0.4"/>

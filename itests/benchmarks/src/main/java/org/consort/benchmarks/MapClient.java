@@ -11,8 +11,8 @@ import org.consort.processes.Await;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thread that makes one request to a map after the other, on separate keys in turn, and waits for the oldest request when as many are in flight
- * as the plan allows. It remembers the last write of each key that was acknowledged.
+ * One thread that makes one request to a map after the other, on separate keys in turn, and waits for the oldest
+ * request when as many are in flight as the plan allows. It remembers the last write of each key that was acknowledged.
  */
 final class MapClient {
 

@@ -53,7 +53,10 @@ record MemberLocation(int index, int members, int basePort, Path folder, Options
         return options.text("fd", "default").equals("fast");
     }
 
-    /** Waits until the members before this one have passed their turn: for products that merge slowly if all start at once. */
+    /**
+     * Waits until the members before this one have passed their turn: for products that merge slowly if all start at
+     * once.
+     */
     void awaitTurn() {
         if (index > 0) {
             await("member " + (index - 1) + " to join", () -> Files.exists(turn(index - 1)));

@@ -32,8 +32,9 @@ import org.consort.processes.NodeProcess;
 import org.consort.processes.ProcessCluster;
 
 /**
- * Operations per second of the distributed objects: {@code ObjectThroughput PROTOCOL [lock|counter|id|queue|put|merge|permit|topic:CALLERS]...}. Three processes form a group
- * over TCP, and share the calling threads.
+ * Operations per second of the distributed objects: {@code ObjectThroughput PROTOCOL
+ * [lock|counter|id|queue|put|merge|permit|topic:CALLERS]...}. Three processes form a group over TCP, and share the
+ * calling threads.
  */
 public final class ObjectThroughput {
 
@@ -155,7 +156,10 @@ public final class ObjectThroughput {
             callers.clear();
         }
 
-        /** The operation of each caller. All callers use the same object, but each has its own lock, and its own key to put. */
+        /**
+         * The operation of each caller. All callers use the same object, but each has its own lock, and its own key to
+         * put.
+         */
         private static IntFunction<Callable<?>> operations(Group group, String kind) {
             DistributedCounter counter = DistributedCounter.of(group, "counter");
             IdGenerator ids = IdGenerator.of(group, "ids");

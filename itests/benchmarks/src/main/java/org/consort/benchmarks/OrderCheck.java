@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.StringJoiner;
 
 /**
- * Checks whether each sender's messages come once and in its order, and keeps a hash over all of them by which members compare their orders. One
- * thread at a time; others read what a later volatile write of that thread has published.
+ * Checks whether each sender's messages come once and in its order, and keeps a hash over all of them by which members
+ * compare their orders. One thread at a time; others read what a later volatile write of that thread has published.
  */
 final class OrderCheck {
 

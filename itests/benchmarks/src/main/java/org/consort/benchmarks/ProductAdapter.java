@@ -14,7 +14,9 @@ interface ProductAdapter extends AutoCloseable {
      */
     void submit(byte[] message) throws Exception;
 
-    /** Whether this member is the coordinator, sequencer or leader now: the one that is killed by the work {@code fail}. */
+    /**
+     * Whether this member is the coordinator, sequencer or leader now: the one that is killed by the work {@code fail}.
+     */
     boolean isLeader();
 
     /** Whether this member is the one that joined last. False at all members if the product does not report it. */
@@ -37,7 +39,9 @@ interface ProductAdapter extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** A small write to a replicated object, which waits for its outcome, if the product has one besides its messages. */
+    /**
+     * A small write to a replicated object, which waits for its outcome, if the product has one besides its messages.
+     */
     default Optional<Runnable> smallWrite() {
         return Optional.empty();
     }

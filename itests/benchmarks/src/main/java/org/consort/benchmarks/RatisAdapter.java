@@ -23,7 +23,10 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.TimeDuration;
 import org.consort.processes.Await;
 
-/** Apache Ratis on its own transport, gRPC. Each member has a server, and a client that sends ordered asynchronous requests. */
+/**
+ * Apache Ratis on its own transport, gRPC. Each member has a server, and a client that sends ordered asynchronous
+ * requests.
+ */
 final class RatisAdapter implements ProductAdapter {
 
     private final RaftServer server;

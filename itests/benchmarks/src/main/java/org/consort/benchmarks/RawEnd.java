@@ -6,7 +6,8 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 
 /**
- * One of the two processes of a raw measurement. The server sends messages back at once, or streams them; the client measures.
+ * One of the two processes of a raw measurement. The server sends messages back at once, or streams them; the client
+ * measures.
  */
 final class RawEnd {
 

@@ -380,7 +380,9 @@ final class ResultsPage {
                 : NAMES.getOrDefault(run.text("peer"), run.text("peer"));
     }
 
-    /** Compares the default stack, as an application uses it, with the fastest JGroups. Empty unless both were measured. */
+    /**
+     * Compares the default stack, as an application uses it, with the fastest JGroups. Empty unless both were measured.
+     */
     private String headline() {
         Topic topic = THROUGHPUT;
         List<ResultLine> runs = runs(topic);

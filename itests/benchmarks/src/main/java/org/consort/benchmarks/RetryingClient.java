@@ -85,7 +85,10 @@ final class RetryingClient {
         return keys;
     }
 
-    /** Makes attempts, at least one per {@code retry}, until one of them is acknowledged. False if none is within the limit. */
+    /**
+     * Makes attempts, at least one per {@code retry}, until one of them is acknowledged. False if none is within the
+     * limit.
+     */
     boolean write(Duration retry, Duration limit) {
         AtomicBoolean done = new AtomicBoolean();
         long endNanos = System.nanoTime() + limit.toNanos();

@@ -97,7 +97,9 @@ final class RingAdapter implements ProductAdapter {
                 .sync();
     }
 
-    /** A connection counts when the other side has sent its first byte: until its program accepts, only the kernel does. */
+    /**
+     * A connection counts when the other side has sent its first byte: until its program accepts, only the kernel does.
+     */
     private boolean connect(CompletableFuture<Channel> connected) {
         CountDownLatch greeted = new CountDownLatch(1);
         ChannelFuture attempt = new Bootstrap()
@@ -126,7 +128,10 @@ final class RingAdapter implements ProductAdapter {
         return false;
     }
 
-    /** Reads from the member before this one. Nothing comes in until all connections are up, and then the forwarder is ready, too. */
+    /**
+     * Reads from the member before this one. Nothing comes in until all connections are up, and then the forwarder is
+     * ready, too.
+     */
     private static final class InboundHandler extends ChannelInboundHandlerAdapter {
 
         private final CountDownLatch accepted;

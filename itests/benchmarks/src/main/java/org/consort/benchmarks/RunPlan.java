@@ -88,7 +88,10 @@ record RunPlan(Product product, Work work, int size, int members, Options option
         return Math.toIntExact(options.number("link", 0));
     }
 
-    /** What the links allow any protocol without multicast to deliver: each byte has to be sent n - 1 times, and once by its origin. */
+    /**
+     * What the links allow any protocol without multicast to deliver: each byte has to be sent n - 1 times, and once by
+     * its origin.
+     */
     double limitBytesPerSecond() {
         return linkMbits() * 1e6 / Byte.SIZE * (work.hasOneSender() ? 1 : members / (members - 1.0));
     }

@@ -9,10 +9,15 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** For how long all threads of a JVM were stopped, for garbage collection or another reason, according to the log file that each JVM writes. */
+/**
+ * For how long all threads of a JVM were stopped, for garbage collection or another reason, according to the log file
+ * that each JVM writes.
+ */
 final class Safepoints {
 
-    /** A line of JDK 17 or 25: when the stop was over, by the clock of {@link System#nanoTime}, and how long it took. */
+    /**
+     * A line of JDK 17 or 25: when the stop was over, by the clock of {@link System#nanoTime}, and how long it took.
+     */
     private static final Pattern STOP = Pattern.compile("\\[(\\d+)ns].* Total: +(\\d+) ns.*");
 
     private Safepoints() {}
@@ -22,7 +27,10 @@ final class Safepoints {
         return "-Xlog:safepoint=info:file=" + file + ":timenanos:filecount=0";
     }
 
-    /** The keys stopped_ms and stopped_max_ms: the longest total time that one of the JVMs was stopped, and the longest single stop. */
+    /**
+     * The keys stopped_ms and stopped_max_ms: the longest total time that one of the JVMs was stopped, and the longest
+     * single stop.
+     */
     static ResultLine between(List<Path> files, long fromNanos, long untilNanos) throws IOException {
         long most = 0;
         long longest = 0;

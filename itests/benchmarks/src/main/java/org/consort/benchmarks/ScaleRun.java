@@ -17,8 +17,9 @@ import org.consort.processes.ProcessCluster;
 import org.consort.processes.Program;
 
 /**
- * Throughput and failover time of a large group. Dozens of JVMs on one machine would measure their JIT compilers. So only the first member, which
- * leads and later hangs, has its own process. The others share a second one, and communicate over TCP like separate processes.
+ * Throughput and failover time of a large group. Dozens of JVMs on one machine would measure their JIT compilers. So
+ * only the first member, which leads and later hangs, has its own process. The others share a second one, and
+ * communicate over TCP like separate processes.
  */
 final class ScaleRun {
 
@@ -110,7 +111,10 @@ final class ScaleRun {
                 folders.logs().resolve("scale-" + from + ".err").toFile());
     }
 
-    /** A process with members. Arguments: the range of their indexes, the first port, a folder, and the arguments of the run. */
+    /**
+     * A process with members. Arguments: the range of their indexes, the first port, a folder, and the arguments of the
+     * run.
+     */
     public static void main(String[] arguments) {
         try {
             ScaleRun run = new ScaleRun(List.of(arguments).subList(4, arguments.length));

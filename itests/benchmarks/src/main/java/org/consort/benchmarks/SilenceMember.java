@@ -13,9 +13,8 @@ import java.util.HexFormat;
  * A {@link BenchmarkMember} for {@link SilenceWork}.
  *
  * <p>Commands and answers: LEADER, YOUNGEST → true or false; FILL writes the large state, and SIZE → its mebibytes; GO
- * starts the client and STOP stops it; REST time suspends it until then;
- * WAIT → its longest wait since the last WAIT; SERVE limit → when a new write was
- * acknowledged, or never; ACKNOWLEDGED, ROWS → keys.
+ * starts the client and STOP stops it; REST time suspends it until then; WAIT → its longest wait since the last WAIT;
+ * SERVE limit → when a new write was acknowledged, or never; ACKNOWLEDGED, ROWS → keys.
  */
 final class SilenceMember {
 

@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Test;
 class LargeJoinTest {
 
     /**
-     * There is no room for two states beside each other in any process: one that runs out of memory ends, and with it the run. Each has the
-     * rows, up to 64 MiB of history, and about 40 MiB of its own.
+     * There is no room for two states beside each other in any process: one that runs out of memory ends, and with it
+     * the run. Each has the rows, up to 64 MiB of history, and about 40 MiB of its own.
      */
     @Test
     void a_member_gets_what_just_fits_into_its_memory_while_others_write_and_again_when_it_was_taken_for_dead()

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Real nodes with two TCP transports each, on real sockets and threads: their group moves from one to the other under load. */
+/**
+ * Real nodes with two TCP transports each, on real sockets and threads: their group moves from one to the other under
+ * load.
+ */
 @Timeout(120)
 @Tag("full")
 class TransportMigrationTest {

@@ -1,4 +1,6 @@
-/** Certificates for tests: an {@link org.consort.certificates.Authority} signs them in this process, in milliseconds. */
+/**
+ * Certificates for tests: an {@link org.consort.certificates.Authority} signs them in this process, in milliseconds.
+ */
 @NullMarked
 package org.consort.certificates;
 

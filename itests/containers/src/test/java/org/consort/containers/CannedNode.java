@@ -17,8 +17,8 @@ import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
 
 /**
- * Serves the console of the distribution with the state of a group that a test describes, for states and sizes that real containers can't be brought
- * into quickly. {@code docs/openapi.yaml} checks each answer.
+ * Serves the console of the distribution with the state of a group that a test describes, for states and sizes that
+ * real containers can't be brought into quickly. {@code docs/openapi.yaml} checks each answer.
  */
 final class CannedNode implements AutoCloseable {
 

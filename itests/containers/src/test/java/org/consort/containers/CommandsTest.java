@@ -19,11 +19,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs every command in the shell, on the command line, and over HTTP. The client runs in this JVM, to save 250 starts. */
+/**
+ * Runs every command in the shell, on the command line, and over HTTP. The client runs in this JVM, to save 250 starts.
+ */
 @Tag("full")
 class CommandsTest {
 
-    /** The exit code, a command, and a pattern for its output. {@code @} is the number of the entrance, {@code %} its lock. */
+    /**
+     * The exit code, a command, and a pattern for its output. {@code @} is the number of the entrance, {@code %} its
+     * lock.
+     */
     private static final String SCRIPT = """
         0 group list -> test ACTIVE
         0 group show test --json -> "state":"ACTIVE"

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Every kind of edit of each configuration, at one of three nodes and at all. Like stock Felix, these containers keep Config Admin's cache when
- * they restart.
+ * Every kind of edit of each configuration, at one of three nodes and at all. Like stock Felix, these containers keep
+ * Config Admin's cache when they restart.
  */
 @Tag("full")
 class ConfigurationEditsTest extends ContainerFixture {

@@ -109,7 +109,9 @@ class ConsortScriptTest {
         assertFalse(Files.exists(home));
     }
 
-    /** As for services and in containers. The secret was once made in the new home's etc, which then looked complete. */
+    /**
+     * As for services and in containers. The secret was once made in the new home's etc, which then looked complete.
+     */
     @Test
     void a_user_without_a_home_directory_gets_the_whole_configuration() throws Exception {
         Path home = folder.resolve("new");

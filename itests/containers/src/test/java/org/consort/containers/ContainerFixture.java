@@ -7,7 +7,10 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The base of tests with containers. After each test, it ends the containers in {@link #homes} and in {@link #containers}. */
+/**
+ * The base of tests with containers. After each test, it ends the containers in {@link #homes} and in
+ * {@link #containers}.
+ */
 abstract class ContainerFixture {
 
     @TempDir

@@ -81,7 +81,10 @@ final class ContainerGroup implements AutoCloseable {
         return ask(get(number), command);
     }
 
-    /** Has a member propose {@code PROTOCOL TRANSPORT [LEVEL]}, and propose it again while an earlier change is still in progress at any member. */
+    /**
+     * Has a member propose {@code PROTOCOL TRANSPORT [LEVEL]}, and propose it again while an earlier change is still in
+     * progress at any member.
+     */
     void change(int number, String stack) throws Exception {
         AtomicReference<String> outcome = new AtomicReference<>("");
         Await.until(

@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The files for deploying the distribution: parsed, and run as far as possible without the system that they are for. */
+/**
+ * The files for deploying the distribution: parsed, and run as far as possible without the system that they are for.
+ */
 @Tag("full")
 class DeploymentTest {
 

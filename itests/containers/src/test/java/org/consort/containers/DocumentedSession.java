@@ -17,7 +17,8 @@ import org.consort.processes.Program;
 import org.consort.processes.Program.Result;
 
 /**
- * Runs the commands of a page of the documentation, and compares their output. An ellipsis on the page stands for anything.
+ * Runs the commands of a page of the documentation, and compares their output. An ellipsis on the page stands for
+ * anything.
  *
  * @param folder the working directory
  * @param programs a folder of programs beside those of the system

@@ -17,7 +17,10 @@ import org.consort.processes.Program.Result;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Containers whose group's log is on disk, killed all at once, and then resized, upgraded and repaired under load, as the runbook says. */
+/**
+ * Containers whose group's log is on disk, killed all at once, and then resized, upgraded and repaired under load, as
+ * the runbook says.
+ */
 @Tag("full")
 class DurableTest extends ContainerFixture {
 

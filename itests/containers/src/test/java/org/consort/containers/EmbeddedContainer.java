@@ -248,7 +248,9 @@ final class EmbeddedContainer implements AutoCloseable {
                 home::log);
     }
 
-    /** The result of a method of the group without arguments. Its types are the bundles' own, and unknown to this JVM. */
+    /**
+     * The result of a method of the group without arguments. Its types are the bundles' own, and unknown to this JVM.
+     */
     Object ask(String question) throws Exception {
         BundleContext context = framework.getBundleContext();
         for (ServiceReference<?> reference : find("org.consort.Group", "")) {

@@ -34,7 +34,10 @@ class EquilibriumServiceTest extends ContainerFixture {
         check.awaitNone();
     }
 
-    /** What {@link Jars#equilibriumLoad} does in these containers: what a member proposes is learned, although all continue to propose. */
+    /**
+     * What {@link Jars#equilibriumLoad} does in these containers: what a member proposes is learned, although all
+     * continue to propose.
+     */
     static LoadBundles loads(List<EmbeddedContainer> containers) {
         return new LoadBundles(containers, "equilibrium", "learned");
     }

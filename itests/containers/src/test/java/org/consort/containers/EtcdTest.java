@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The original etcdctl against {@code consort etcd}. {@code .ci/outside etcd} checks that etcd itself prints the same session. */
+/**
+ * The original etcdctl against {@code consort etcd}. {@code .ci/outside etcd} checks that etcd itself prints the same
+ * session.
+ */
 @Tag("full")
 class EtcdTest {
 

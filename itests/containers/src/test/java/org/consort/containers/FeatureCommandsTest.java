@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Features, as operators see them: the commands, the HTTP API and readiness. All tests share one group, and leave it without features. */
+/**
+ * Features, as operators see them: the commands, the HTTP API and readiness. All tests share one group, and leave it
+ * without features.
+ */
 @Tag("full")
 class FeatureCommandsTest {
 

@@ -19,7 +19,9 @@ import java.util.stream.Stream;
 import org.consort.processes.Await;
 import org.consort.processes.ProcessCluster;
 
-/** Containers of one group, in separate processes, and a check of what they run that does not rely on Consort's reports. */
+/**
+ * Containers of one group, in separate processes, and a check of what they run that does not rely on Consort's reports.
+ */
 final class FeatureGroup implements AutoCloseable {
 
     /** Each property selects three of five members. */
@@ -69,7 +71,10 @@ final class FeatureGroup implements AutoCloseable {
         return nodes.stream().filter(node -> node.name().equals(name)).findAny().orElseThrow();
     }
 
-    /** Waits until all nodes are ready members of one view, and no deployment is in progress. Returns their common position. */
+    /**
+     * Waits until all nodes are ready members of one view, and no deployment is in progress. Returns their common
+     * position.
+     */
     Map<String, String> awaitIdle() throws Exception {
         return awaitIdle(nodes);
     }
@@ -105,7 +110,10 @@ final class FeatureGroup implements AutoCloseable {
         assertEquals(List.of(), differences(Map.of(member, member.inventory()), List.of(features)));
     }
 
-    /** Waits until these members are idle, and takes their inventories. Repeats that only if the view has changed meanwhile. */
+    /**
+     * Waits until these members are idle, and takes their inventories. Repeats that only if the view has changed
+     * meanwhile.
+     */
     Map<FeatureNode, Set<String>> idleInventories(List<FeatureNode> members) throws Exception {
         Map<FeatureNode, Set<String>> inventories = new HashMap<>();
         Map<String, String> before;

@@ -27,8 +27,8 @@ import org.consort.processes.Program;
 import org.consort.processes.Program.Result;
 
 /**
- * A container in its own process, to which features are deployed. Commands go straight to the socket of its shell: that also reaches into a
- * network namespace, and saves the start of a client JVM.
+ * A container in its own process, to which features are deployed. Commands go straight to the socket of its shell: that
+ * also reaches into a network namespace, and saves the start of a client JVM.
  */
 final class FeatureNode {
 
@@ -148,7 +148,10 @@ final class FeatureNode {
         return shell("status").code() == 0;
     }
 
-    /** Lines for the framework's bundles, Config Admin's configurations, and the files that the node stores for features. */
+    /**
+     * Lines for the framework's bundles, Config Admin's configurations, and the files that the node stores for
+     * features.
+     */
     Set<String> inventory() throws InterruptedException {
         Set<String> lines =
                 new TreeSet<>(shell("test:inventory").expect(0).output().lines().toList());
@@ -162,7 +165,10 @@ final class FeatureNode {
         return lines;
     }
 
-    /** The values of {@link org.consort.containers.load.FrameworkProbe#position}; empty unless the node is an active member. */
+    /**
+     * The values of {@link org.consort.containers.load.FrameworkProbe#position}; empty unless the node is an active
+     * member.
+     */
     Map<String, String> position() throws IOException, InterruptedException {
         Result answer = shell("test:position");
         Properties lines = new Properties();

@@ -31,8 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Features in three containers. Each test begins with a group that runs some version of the feature {@code shop} and nothing else, and leaves it so
- * for the next test. After a failure, the next test makes a new group.
+ * Features in three containers. Each test begins with a group that runs some version of the feature {@code shop} and
+ * nothing else, and leaves it so for the next test. After a failure, the next test makes a new group.
  */
 @Tag("full")
 class FeaturesTest {

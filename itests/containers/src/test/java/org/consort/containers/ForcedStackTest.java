@@ -11,7 +11,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An operator at one of three containers, whose group can order nothing since the two others are silent without being proven dead. */
+/**
+ * An operator at one of three containers, whose group can order nothing since the two others are silent without being
+ * proven dead.
+ */
 @Tag("full")
 class ForcedStackTest extends ContainerFixture {
 

@@ -58,8 +58,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Reads the log and the backup that each release wrote. Never change these files: if this test fails, so would a user's upgrade. Both have the
- * same data twice, once in the snapshot and once in the entries after it.
+ * Reads the log and the backup that each release wrote. Never change these files: if this test fails, so would a user's
+ * upgrade. Both have the same data twice, once in the snapshot and once in the entries after it.
  */
 class FrozenFilesTest {
 

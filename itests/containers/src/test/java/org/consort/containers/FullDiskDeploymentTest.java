@@ -26,8 +26,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * An update during which the disk of one member fills up, in each phase. Each home is a small file system in memory. Members are updated from the
- * youngest to the oldest, and an activator that blocks holds the update at the wanted point.
+ * An update during which the disk of one member fills up, in each phase. Each home is a small file system in memory.
+ * Members are updated from the youngest to the oldest, and an activator that blocks holds the update at the wanted
+ * point.
  */
 @Tag("outside")
 class FullDiskDeploymentTest {
@@ -77,7 +78,10 @@ class FullDiskDeploymentTest {
         }
     }
 
-    /** The new version has a jar of 2.5 MB. Either it can't be stored at all, or only in part, or the framework can't copy it. */
+    /**
+     * The new version has a jar of 2.5 MB. Either it can't be stored at all, or only in part, or the framework can't
+     * copy it.
+     */
     @ParameterizedTest
     @ValueSource(ints = {0, 1_000_000, 4_000_000})
     void before_the_bundles_are_installed(int freeBytes) throws Exception {
@@ -125,7 +129,10 @@ class FullDiskDeploymentTest {
         return update.result();
     }
 
-    /** The members must run the version while the disk is still full. The restart shows that the member's files are intact. */
+    /**
+     * The members must run the version while the disk is still full. The restart shows that the member's files are
+     * intact.
+     */
     private void assertRunsAlsoAfterRestart(TestFeature version, FeatureNode full) throws Exception {
         group.assertRuns(version);
         group.nodes.forEach(FeatureNode::kill);

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A sponsor needs its disk only for a slow joiner. This takes real threads, because the snapshot's writer waits for a fast one. */
+/**
+ * A sponsor needs its disk only for a slow joiner. This takes real threads, because the snapshot's writer waits for a
+ * fast one.
+ */
 @Tag("full")
 class FullDiskJoinTest {
 

@@ -22,7 +22,10 @@ final class KubernetesManifest {
                 .forEach(objects::add);
     }
 
-    /** What stands at a path below the object 'consort' of this kind, or below {@code KIND/NAME}; numbers are places in lists. */
+    /**
+     * What stands at a path below the object 'consort' of this kind, or below {@code KIND/NAME}; numbers are places in
+     * lists.
+     */
     Object get(String kind, Object... path) {
         String wanted = kind.contains("/") ? kind : kind + "/consort";
         List<Object> found = objects.stream()

@@ -22,8 +22,8 @@ import org.consort.internal.Daemons;
 import org.consort.processes.Await;
 
 /**
- * Load from all members at once, by the demo's bundle: each submits lines as fast as they are decided, until it gets the command to stop. Each line
- * has a different number, so duplicates and losses show.
+ * Load from all members at once, by the demo's bundle: each submits lines as fast as they are decided, until it gets
+ * the command to stop. Each line has a different number, so duplicates and losses show.
  */
 final class LineLoad implements AutoCloseable {
 
@@ -78,8 +78,8 @@ final class LineLoad implements AutoCloseable {
     }
 
     /**
-     * Call this when the survivors have a view without a killed member. Of the lines that it did not confirm, a survivor submits those that
-     * are not in the log. Confirmed lines are never repeated, so their loss still shows.
+     * Call this when the survivors have a view without a killed member. Of the lines that it did not confirm, a
+     * survivor submits those that are not in the log. Confirmed lines are never repeated, so their loss still shows.
      */
     void takeOverLinesOfKilled(int survivors) throws Exception {
         Await.until("the end of a connection", () -> members.size() == survivors, this::toString);
@@ -91,7 +91,9 @@ final class LineLoad implements AutoCloseable {
         });
     }
 
-    /** Gives no more lines, and asks each member what it has when all are decided: the same everywhere, each line once. */
+    /**
+     * Gives no more lines, and asks each member what it has when all are decided: the same everywhere, each line once.
+     */
     void endsExactlyOnce() throws Exception {
         stopping = true;
         Await.until("all lines are decided", () -> done.get() == given.get(), this::toString);

@@ -126,7 +126,9 @@ final class MalformedRequests {
         return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
-    /** The first line of the answer, with a plus behind it if the connection can be used again; empty if there was none. */
+    /**
+     * The first line of the answer, with a plus behind it if the connection can be used again; empty if there was none.
+     */
     private static String exchange(Socket socket, byte[] request) throws IOException {
         OutputStream out = socket.getOutputStream();
         out.write(request);

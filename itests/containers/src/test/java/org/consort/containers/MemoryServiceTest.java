@@ -10,7 +10,10 @@ import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The shared memory as a service of the container, whose bundle is updated while it is read, written and watched by one session. */
+/**
+ * The shared memory as a service of the container, whose bundle is updated while it is read, written and watched by one
+ * session.
+ */
 @Tag("full")
 class MemoryServiceTest extends ContainerFixture {
 

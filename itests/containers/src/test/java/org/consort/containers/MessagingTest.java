@@ -33,7 +33,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Direct messages and collective operations with real threads and sockets, while the group moves through transports and security levels. */
+/**
+ * Direct messages and collective operations with real threads and sockets, while the group moves through transports and
+ * security levels.
+ */
 @Tag("full")
 class MessagingTest {
 

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A new protocol, from the template to a group under load: follows {@code docs/guide/extending.md}, as an external developer would. */
+/**
+ * A new protocol, from the template to a group under load: follows {@code docs/guide/extending.md}, as an external
+ * developer would.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
 class OwnProtocolTest {

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class ProbeTest extends ContainerFixture {
 
-    /** Two probes in a row fail only if nobody answers for as long as the shipped {@code livenessProbe} waits between them. */
+    /**
+     * Two probes in a row fail only if nobody answers for as long as the shipped {@code livenessProbe} waits between
+     * them.
+     */
     private static final long PROBE_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final Duration LESS_THAN_A_TIMEOUT = Duration.ofSeconds(5);
@@ -71,7 +74,10 @@ class ProbeTest extends ContainerFixture {
                 home::log);
     }
 
-    /** Felix HTTP once stopped in two threads at once, or a node waited 5 s for its port: it depended on the order of two listeners. */
+    /**
+     * Felix HTTP once stopped in two threads at once, or a node waited 5 s for its port: it depended on the order of
+     * two listeners.
+     */
     @Test
     void the_server_moves_to_another_port_and_stops_without_delay_or_error() throws Exception {
         TestHome home = singleHome();

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A protocol blocks the event loop of every node. Neither its group nor another one on that loop loses its state. See ADR 62. */
+/**
+ * A protocol blocks the event loop of every node. Neither its group nor another one on that loop loses its state. See
+ * ADR 62.
+ */
 @Tag("full")
 class ProtocolHangTest {
 

@@ -28,8 +28,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Random installations, updates and removals at five containers, while up to two of them are killed, paused or cut off. After each one, the test
- * compares what the members run with the results that the submitters received. The seed fixes the random choices, but not the timing.
+ * Random installations, updates and removals at five containers, while up to two of them are killed, paused or cut off.
+ * After each one, the test compares what the members run with the results that the submitters received. The seed fixes
+ * the random choices, but not the timing.
  */
 @Tag("outside")
 class RandomDeploymentsTest {

@@ -27,7 +27,9 @@ import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceException;
 import org.osgi.framework.ServiceRegistration;
 
-/** Services that a user's bundle has replicated by service properties: their bundles are updated, their members killed. */
+/**
+ * Services that a user's bundle has replicated by service properties: their bundles are updated, their members killed.
+ */
 @Tag("full")
 class ReplicatedServiceTest extends ContainerFixture {
 

@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two versions of a bundle in one group: upgraded node by node under load, or refused if they don't understand each other. */
+/**
+ * Two versions of a bundle in one group: upgraded node by node under load, or refused if they don't understand each
+ * other.
+ */
 @Tag("full")
 class RollingUpgradeTest {
 

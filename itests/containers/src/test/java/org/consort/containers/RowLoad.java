@@ -55,7 +55,10 @@ final class RowLoad implements AutoCloseable {
         }
     }
 
-    /** Waits until each of these nodes has acknowledged further writes, and then compares their rows. The load continues. */
+    /**
+     * Waits until each of these nodes has acknowledged further writes, and then compares their rows. The load
+     * continues.
+     */
     void assertEqualAndComplete(List<TestHome> homes) throws Exception {
         Set<String> before = Set.copyOf(acknowledged.keySet());
         for (TestHome home : homes) {

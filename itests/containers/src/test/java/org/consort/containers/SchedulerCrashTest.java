@@ -24,8 +24,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Many jobs, submitted at all members and run by all, while members are killed at random and started again. Each job records in a file that it was
- * started; a container in this JVM, which is not killed and runs no jobs, watches what is recorded of them.
+ * Many jobs, submitted at all members and run by all, while members are killed at random and started again. Each job
+ * records in a file that it was started; a container in this JVM, which is not killed and runs no jobs, watches what is
+ * recorded of them.
  */
 @Tag("full")
 class SchedulerCrashTest extends ContainerFixture {
@@ -95,7 +96,10 @@ class SchedulerCrashTest extends ContainerFixture {
         }
     }
 
-    /** A client with a third of the jobs. If its member is killed, it continues at the next one with what was not acknowledged. */
+    /**
+     * A client with a third of the jobs. If its member is killed, it continues at the next one with what was not
+     * acknowledged.
+     */
     private CompletableFuture<Void> submitAll(int client) {
         TreeSet<String> open = new TreeSet<>();
         for (int number = client; number < JOBS; number += 3) {

@@ -11,7 +11,10 @@ import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The assembled bundles in this JVM: what counts is which services are there, since a bundle may be active and do nothing. */
+/**
+ * The assembled bundles in this JVM: what counts is which services are there, since a bundle may be active and do
+ * nothing.
+ */
 @Tag("full")
 class ServicesTest extends ContainerFixture {
 

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** HTTP clients that are slow, wait for long, or disappear do not keep others out. There are far more of them than the server has threads. */
+/**
+ * HTTP clients that are slow, wait for long, or disappear do not keep others out. There are far more of them than the
+ * server has threads.
+ */
 @Tag("full")
 class SlowClientsTest {
 

@@ -13,9 +13,9 @@ import org.consort.processes.Program;
 import org.consort.processes.Program.Result;
 
 /**
- * A user outside of this repository: copies the template, renames it, and builds it with Maven. All that this user gets of Consort are the artifacts
- * that others would, from a Maven repository under {@code target}; everything else comes from the repository that this build has filled; only what
- * this build needs in another version is downloaded.
+ * A user outside of this repository: copies the template, renames it, and builds it with Maven. All that this user gets
+ * of Consort are the artifacts that others would, from a Maven repository under {@code target}; everything else comes
+ * from the repository that this build has filled; only what this build needs in another version is downloaded.
  */
 final class TemplateBuild {
 

@@ -19,8 +19,8 @@ import java.util.jar.JarFile;
 import org.osgi.framework.Version;
 
 /**
- * One version of a feature. It has a {@link org.consort.containers.load.plugin.Plugin} and two configurations that no other version has, so a
- * container's inventory shows exactly which version it runs.
+ * One version of a feature. It has a {@link org.consort.containers.load.plugin.Plugin} and two configurations that no
+ * other version has, so a container's inventory shows exactly which version it runs.
  */
 final class TestFeature {
 

@@ -145,7 +145,10 @@ record TestHome(Path folder, String name, String address) {
         Await.until("the end of " + name, () -> !process.isAlive());
     }
 
-    /** Kills the containers that run in these homes, and their descendants. This is much faster than {@code consort stop}. */
+    /**
+     * Kills the containers that run in these homes, and their descendants. This is much faster than {@code consort
+     * stop}.
+     */
     static void destroy(List<TestHome> homes) throws IOException {
         for (TestHome home : homes) {
             Optional<ProcessHandle> process = ContainerProcess.in(home.folder);

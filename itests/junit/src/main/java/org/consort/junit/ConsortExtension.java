@@ -57,13 +57,14 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * }
  * }</pre>
  *
- * <p>An instance field gives each test a new group. A static field, or the lifecycle {@code PER_CLASS}, gives all tests of the class the
- * same one, with the faults that earlier tests have left. The nodes run the real host,
- * protocols and models, in real time, with all models on the class path. Only the network is replaced, so they open no ports.
+ * <p>An instance field gives each test a new group. A static field, or the lifecycle {@code PER_CLASS}, gives all tests
+ * of the class the same one, with the faults that earlier tests have left. The nodes run the real host, protocols and
+ * models, in real time, with all models on the class path. Only the network is replaced, so they open no ports.
  *
- * <p>Call the methods from one thread at a time, and not from a callback of the group. {@link #group} and {@link #groups} may be called
- * from many threads while no node starts or ends. Methods throw {@link IllegalArgumentException} if no running node has the given name.
- * Those that wait throw {@link AssertionError} after 30 seconds, with the state of every node.
+ * <p>Call the methods from one thread at a time, and not from a callback of the group. {@link #group} and
+ * {@link #groups} may be called from many threads while no node starts or ends. Methods throw
+ * {@link IllegalArgumentException} if no running node has the given name. Those that wait throw {@link AssertionError}
+ * after 30 seconds, with the state of every node.
  */
 public final class ConsortExtension
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
@@ -92,8 +93,8 @@ public final class ConsortExtension
     }
 
     /**
-     * Returns an extension whose members are named {@code a}, {@code b}, {@code c} and so on. They join in this order, so {@code a} is the
-     * oldest.
+     * Returns an extension whose members are named {@code a}, {@code b}, {@code c} and so on. They join in this order,
+     * so {@code a} is the oldest.
      *
      * @param count from 1 to 26
      */
@@ -108,8 +109,8 @@ public final class ConsortExtension
     }
 
     /**
-     * Returns a copy that changes the group's settings, for example {@code settings -> settings.protocol("quorum")}. The function must keep
-     * the transport and the seeds. Security levels are not supported.
+     * Returns a copy that changes the group's settings, for example {@code settings -> settings.protocol("quorum")}.
+     * The function must keep the transport and the seeds. Security levels are not supported.
      */
     public ConsortExtension settings(UnaryOperator<GroupSettings> change) {
         requireNonNull(change, "change");
@@ -135,8 +136,8 @@ public final class ConsortExtension
     }
 
     /**
-     * Starts a new node, or restarts one that was killed or stopped. A restarted node has its files, but nothing that was in its memory.
-     * Returns without waiting for the node to join; see {@link #awaitView}.
+     * Starts a new node, or restarts one that was killed or stopped. A restarted node has its files, but nothing that
+     * was in its memory. Returns without waiting for the node to join; see {@link #awaitView}.
      *
      * @throws IllegalArgumentException if a node of this name is running
      */
@@ -183,8 +184,8 @@ public final class ConsortExtension
     }
 
     /**
-     * Ends a node as {@code kill -9} does. The others notice that at once. The node's group ends in the state {@link Group.State#LEFT}, and
-     * its open requests fail. The application's own threads keep running.
+     * Ends a node as {@code kill -9} does. The others notice that at once. The node's group ends in the state
+     * {@link Group.State#LEFT}, and its open requests fail. The application's own threads keep running.
      */
     public void kill(String name) {
         TestNode victim = node(name);
@@ -197,8 +198,9 @@ public final class ConsortExtension
     }
 
     /**
-     * Freezes a node until {@link #resume}, as a long garbage collection does. Its links stay open, and its requests wait. The others exclude
-     * it after {@code suspicion.timeout.ms}. Only the group's thread stops: the application's threads keep running, and so do the timers of its leases.
+     * Freezes a node until {@link #resume}, as a long garbage collection does. Its links stay open, and its requests
+     * wait. The others exclude it after {@code suspicion.timeout.ms}. Only the group's thread stops: the application's
+     * threads keep running, and so do the timers of its leases.
      */
     public void pause(String name) {
         network().change(node(name).transport()::pause);
@@ -230,7 +232,8 @@ public final class ConsortExtension
     /**
      * Waits until these nodes are active in one view that has no other members. Returns that view.
      *
-     * <p>Directly after {@link #pause} or {@link #cut}, the old view still meets this condition. Wait for the smaller view first.
+     * <p>Directly after {@link #pause} or {@link #cut}, the old view still meets this condition. Wait for the smaller
+     * view first.
      */
     public View awaitView(String... names) {
         if (names.length == 0) {
@@ -263,8 +266,7 @@ public final class ConsortExtension
                 if (System.nanoTime() - endNanos > 0) {
                     throw new AssertionError("waited " + TIMEOUT.toSeconds() + " s for " + what + states());
                 }
-                events.tryAcquire(
-                        Math.max(1, events.availablePermits()), RECHECK_MILLIS, TimeUnit.MILLISECONDS);
+                events.tryAcquire(Math.max(1, events.availablePermits()), RECHECK_MILLIS, TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

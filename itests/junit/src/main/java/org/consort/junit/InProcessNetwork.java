@@ -19,7 +19,8 @@ import org.consort.spi.ThreadRole;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects the nodes of one test. One event loop is the group thread of all of them, and owns all state here. A node's address is its name.
+ * Connects the nodes of one test. One event loop is the group thread of all of them, and owns all state here. A node's
+ * address is its name.
  *
  * <p>Nothing is dialled again on a timer. After each change of the network, {@link #update} checks all links.
  */
@@ -68,7 +69,10 @@ final class InProcessNetwork implements AutoCloseable {
         }
     }
 
-    /** Changes the network, and waits until the change is in effect, even in an interrupted thread. Any thread but the loop. */
+    /**
+     * Changes the network, and waits until the change is in effect, even in an interrupted thread. Any thread but the
+     * loop.
+     */
     void change(Runnable change) {
         CompletableFuture<Void> changed = CompletableFuture.runAsync(
                 () -> {

@@ -87,7 +87,9 @@ final class InProcessTransport implements Transport, TransportFactory {
         channels().forEach(InProcessChannel::wake);
     }
 
-    /** Closes all links without a goodbye. Tasks still run, so that the node can fail its futures and end its threads. */
+    /**
+     * Closes all links without a goodbye. Tasks still run, so that the node can fail its futures and end its threads.
+     */
     void kill() {
         isListening = false;
         resume();

@@ -7,8 +7,8 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Our settings for Awaitility. A condition is checked at once, and on the caller's thread. Exceptions of other threads do not end the wait.
- * A timeout throws {@link IllegalStateException}.
+ * Our settings for Awaitility. A condition is checked at once, and on the caller's thread. Exceptions of other threads
+ * do not end the wait. A timeout throws {@link IllegalStateException}.
  */
 public final class Await {
 

@@ -10,8 +10,9 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Hosts with the numbers 1 and up, whose network can fail. Each host is a Linux network namespace, and one more namespace has the switches that
- * connect them. Nothing leaves these namespaces. This needs root, {@code ip}, {@code nsenter}, {@code nft} and {@code tc}.
+ * Hosts with the numbers 1 and up, whose network can fail. Each host is a Linux network namespace, and one more
+ * namespace has the switches that connect them. Nothing leaves these namespaces. This needs root, {@code ip},
+ * {@code nsenter}, {@code nft} and {@code tc}.
  */
 public final class HostNetwork {
 
@@ -121,7 +122,10 @@ public final class HostNetwork {
         run("tc -n %s qdisc delete dev host%d root".formatted(switches, host));
     }
 
-    /** From now on, each packet takes this long, or is lost. A process on each host relays them, which needs {@code python3} and limits the rate. */
+    /**
+     * From now on, each packet takes this long, or is lost. A process on each host relays them, which needs
+     * {@code python3} and limits the rate.
+     */
     public void degrade(Duration delay, double lossPercent) throws IOException, InterruptedException {
         String script;
         try (InputStream in = Objects.requireNonNull(HostNetwork.class.getResourceAsStream("slow-link.py"))) {

@@ -7,7 +7,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The processes of a test or a benchmark, on loopback or in network namespaces. Closing the cluster kills them. Not thread-safe. */
+/**
+ * The processes of a test or a benchmark, on loopback or in network namespaces. Closing the cluster kills them. Not
+ * thread-safe.
+ */
 public final class ProcessCluster implements AutoCloseable {
 
     private final Optional<HostNetwork> network;

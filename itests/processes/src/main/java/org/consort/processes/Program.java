@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** A command line and its environment. A test either {@linkplain #run runs} it to its end, or {@linkplain #start starts} it as a node. */
+/**
+ * A command line and its environment. A test either {@linkplain #run runs} it to its end, or {@linkplain #start starts}
+ * it as a node.
+ */
 public final class Program {
 
     private final ProcessBuilder builder = new ProcessBuilder().redirectError(Redirect.DISCARD);
@@ -39,7 +42,10 @@ public final class Program {
 
     private Program() {}
 
-    /** A command and its arguments. A collection or an array stands for its elements. The developer's own {@code CONSORT_HOME} is not inherited. */
+    /**
+     * A command and its arguments. A collection or an array stands for its elements. The developer's own
+     * {@code CONSORT_HOME} is not inherited.
+     */
     public static Program of(Object... words) {
         return new Program().prefix(words).unset("CONSORT_HOME");
     }

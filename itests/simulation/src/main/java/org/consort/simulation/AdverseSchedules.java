@@ -10,8 +10,8 @@ import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * Schedules in an adverse environment: firewalls that forge refusals, links with little bandwidth, small disks, second processes on a data directory, and
- * kills aimed at the last copies of the state.
+ * Schedules in an adverse environment: firewalls that forge refusals, links with little bandwidth, small disks, second
+ * processes on a data directory, and kills aimed at the last copies of the state.
  */
 final class AdverseSchedules {
 

@@ -13,8 +13,8 @@ import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * Schedules in which members are silent for long enough to be bypassed, but usually return before they are suspected. Further faults strike
- * while a member is being bypassed, while it is away, and while it catches up.
+ * Schedules in which members are silent for long enough to be bypassed, but usually return before they are suspected.
+ * Further faults strike while a member is being bypassed, while it is away, and while it catches up.
  */
 final class BypassSchedules {
 

@@ -37,7 +37,10 @@ final class ConsistencyChecker implements StateMachine {
     /** An answer that is not in the log after so many further questions is lost. */
     private static final int TIMEOUT_QUESTIONS = 40;
 
-    /** A member that restored a state may get many questions from before it all at once, and no time to answer in between. */
+    /**
+     * A member that restored a state may get many questions from before it all at once, and no time to answer in
+     * between.
+     */
     private static final int TIMEOUT_QUESTIONS_AFTER_RESTORE = 140;
 
     /** Creates the model. */

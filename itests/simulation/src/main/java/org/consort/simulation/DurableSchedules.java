@@ -34,7 +34,10 @@ final class DurableSchedules {
         return new DurableSchedules(seed).draw(seed, true);
     }
 
-    /** The same with fsyncs of up to 2 s, snapshots of up to a minute, disks that hang, and crashes during changes of the stack. */
+    /**
+     * The same with fsyncs of up to 2 s, snapshots of up to a minute, disks that hang, and crashes during changes of
+     * the stack.
+     */
     static Schedule slow(long seed) {
         DurableSchedules drawn = new DurableSchedules(seed);
         drawn.addSlowFaults();

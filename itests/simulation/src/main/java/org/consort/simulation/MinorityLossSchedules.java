@@ -29,8 +29,8 @@ final class MinorityLossSchedules {
     }
 
     /**
-     * For groups with logs on disk. A partition that ends while disks are lost may take more votes than a group can do without: the one cut off is just
-     * losing its own. So a disk is lost only in a group that is complete.
+     * For groups with logs on disk. A partition that ends while disks are lost may take more votes than a group can do
+     * without: the one cut off is just losing its own. So a disk is lost only in a group that is complete.
      */
     static Schedule onDisk(long seed) {
         return of(seed, true).settings(Map.of("storage", "durable"));

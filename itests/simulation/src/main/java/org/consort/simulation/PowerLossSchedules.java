@@ -9,8 +9,8 @@ import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * Schedules for groups whose machines lose power, one after the other, all but one of them. Often that one is cut off before, so that the others may
- * have continued without it.
+ * Schedules for groups whose machines lose power, one after the other, all but one of them. Often that one is cut off
+ * before, so that the others may have continued without it.
  */
 final class PowerLossSchedules {
 

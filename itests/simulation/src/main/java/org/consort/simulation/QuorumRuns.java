@@ -34,7 +34,10 @@ public enum QuorumRuns implements Runs {
     MANY(Levels.BARE, seed -> RandomSchedules.ofLargeGroup(seed).policy(View.Policy.MAJORITY)),
     /** Whole nodes: host, quorum, control. */
     WORLD(Levels.WHOLE, QuorumRuns::schedule),
-    /** Whole nodes whose machines lose power, while one of them may be cut off. Each node knows only some of the others as seeds. */
+    /**
+     * Whole nodes whose machines lose power, while one of them may be cut off. Each node knows only some of the others
+     * as seeds.
+     */
     POWER_LOSS(Levels.PARTIAL_SEEDS, PowerLossSchedules::of),
     /** Whole nodes, of which a minority dies at the worst moment. */
     MINORITY_LOSS(Levels.STRICT, MinorityLossSchedules::inMemory),
@@ -76,7 +79,10 @@ public enum QuorumRuns implements Runs {
     READERS(Levels.PROTOCOLS, seed -> Runs.reading(changingProtocols(seed))),
     /** Whole nodes on either protocol whose operators use force, most of them only where it is justified. */
     FORCED(Levels.PROTOCOLS, seed -> forced(changingProtocols(seed), Levels.EITHER)),
-    /** Whole nodes with logs on disk, killed all together, whose operators use force, while the group moves between two transports. */
+    /**
+     * Whole nodes with logs on disk, killed all together, whose operators use force, while the group moves between two
+     * transports.
+     */
     FORCED_DURABLE(
             Levels.DURABLE_TRANSPORTS,
             seed -> TransportMigrationSchedules.with(
@@ -94,7 +100,10 @@ public enum QuorumRuns implements Runs {
         static final SimulationLevel BARE = new SimulationLevel.Bare(
                 new TestedProtocol(new QuorumFactory(), new ByVotes(QuorumFactory.TYPE, true)));
 
-        /** Clocks differ, so the incarnation of a restarted process may look older than the one that died, and prove nothing. */
+        /**
+         * Clocks differ, so the incarnation of a restarted process may look older than the one that died, and prove
+         * nothing.
+         */
         static final SurvivalPolicy SURVIVAL = new ByVotes(QuorumFactory.TYPE, false);
 
         static final SimulationLevel WHOLE = new SimulationLevel.Whole(plan(SURVIVAL, new QuorumFactory()));
@@ -186,7 +195,10 @@ public enum QuorumRuns implements Runs {
         return Runs.replayCommand(" -Dconsort.protocol=quorum -Dconsort.level=" + name(), seed);
     }
 
-    /** Settings for a random schedule: windows and timeouts of all sizes, and logs so short that slow members have to leave. */
+    /**
+     * Settings for a random schedule: windows and timeouts of all sizes, and logs so short that slow members have to
+     * leave.
+     */
     private static Map<String, String> settings(SeededRandom random) {
         Map<String, String> settings = new HashMap<>();
         if (random.chance(0.5)) {

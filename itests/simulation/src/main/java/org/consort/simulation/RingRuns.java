@@ -86,9 +86,10 @@ public enum RingRuns implements Runs {
                 new SimulationLevel.Whole(plan(new ControlFactory()).with(SeedLists.CONTRADICTORY));
 
         /**
-         * Survivors that are all bypassed may also block, if a dead member had lost contact with them. That member may have delivered blocks that
-         * they lack, and they can't tell: rule 3 of ADR 46. Usually {@link ByContact} allows this too, since every member of the ring has lost
-         * contact. It does not if one of them died before it had accepted that ring.
+         * Survivors that are all bypassed may also block, if a dead member had lost contact with them. That member may
+         * have delivered blocks that they lack, and they can't tell: rule 3 of ADR 46. Usually {@link ByContact} allows
+         * this too, since every member of the ring has lost contact. It does not if one of them died before it had
+         * accepted that ring.
          */
         private static boolean mayBlock(List<SurvivalPolicy.Left> left) {
             return new ByContact().mayStall(left)

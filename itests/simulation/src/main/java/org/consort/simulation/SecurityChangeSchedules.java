@@ -10,7 +10,9 @@ import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
 
-/** Adds changes to a schedule that take the group from one security level to another, and from one secret to the next. */
+/**
+ * Adds changes to a schedule that take the group from one security level to another, and from one secret to the next.
+ */
 final class SecurityChangeSchedules {
 
     /**

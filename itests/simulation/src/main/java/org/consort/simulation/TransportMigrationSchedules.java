@@ -42,7 +42,10 @@ final class TransportMigrationSchedules {
         return random.chance(0.8) ? change.stack().over(random.chance(0.6) ? OTHER : FIRST) : change.stack();
     }
 
-    /** The same for a schedule without changes of the stack: this protocol moves, sometimes right before all processes die. */
+    /**
+     * The same for a schedule without changes of the stack: this protocol moves, sometimes right before all processes
+     * die.
+     */
     static Schedule with(String protocol, Schedule schedule) {
         SeededRandom random = new SeededRandom(schedule.seed() + 4);
         Map<String, String> settings = schedule.settings();

@@ -164,12 +164,11 @@ final class BankClient {
         String value = name + "/" + number++;
         long called = bank.now();
         List<Access> reads = new ArrayList<>();
-        Outcome.of(database.transact(
-                        LockRequest.exclusive(TABLE, key).lease(Duration.ofMillis(500)), session -> {
-                            reads.add(access(key, session.get(TABLE, key)));
-                            session.put(TABLE, key, value.getBytes(StandardCharsets.UTF_8));
-                            return "";
-                        }))
+        Outcome.of(database.transact(LockRequest.exclusive(TABLE, key).lease(Duration.ofMillis(500)), session -> {
+                    reads.add(access(key, session.get(TABLE, key)));
+                    session.put(TABLE, key, value.getBytes(StandardCharsets.UTF_8));
+                    return "";
+                }))
                 .thenAccept(reply -> recordOutcome(
                         new Request("locks and writes", called, reads, Map.of(key.toString(), value)), reply));
     }

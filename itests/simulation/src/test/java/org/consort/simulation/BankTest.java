@@ -10,7 +10,10 @@ import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A bank on the database, while members crash, pause, join, are cut off, and change their stack. Planted flaws are caught. */
+/**
+ * A bank on the database, while members crash, pause, join, are cut off, and change their stack. Planted flaws are
+ * caught.
+ */
 class BankTest {
 
     private static final int MAX_SEEDS = 60;

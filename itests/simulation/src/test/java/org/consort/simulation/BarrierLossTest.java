@@ -26,7 +26,10 @@ import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.api.Test;
 
-/** Four nodes pass barriers under random faults. A process that restarts does not take part again, and no survivor waits for it unknowingly. */
+/**
+ * Four nodes pass barriers under random faults. A process that restarts does not take part again, and no survivor waits
+ * for it unknowingly.
+ */
 class BarrierLossTest {
 
     private static final int PARTIES = 4;
@@ -76,12 +79,11 @@ class BarrierLossTest {
             }
             waits = true;
             String name = namesEachStep ? "step" + step : "step";
-            Outcome.of(group.get(Memory.class).awaitBarrier(name, PARTIES))
-                    .thenAccept(outcome -> {
-                        waits = false;
-                        step += outcome.isDone() ? 1 : 0;
-                        isRejected = outcome.isRejected(MemoryError.PARTY_LEFT);
-                    });
+            Outcome.of(group.get(Memory.class).awaitBarrier(name, PARTIES)).thenAccept(outcome -> {
+                waits = false;
+                step += outcome.isDone() ? 1 : 0;
+                isRejected = outcome.isRejected(MemoryError.PARTY_LEFT);
+            });
         }
     }
 

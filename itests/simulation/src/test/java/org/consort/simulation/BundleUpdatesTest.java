@@ -36,8 +36,8 @@ class BundleUpdatesTest {
     }
 
     /**
-     * Unless it knows better, A takes two closed ports for two deaths and continues alone, while the other two, cut off from it, continue without it:
-     * the one way to break the majority policy.
+     * Unless it knows better, A takes two closed ports for two deaths and continues alone, while the other two, cut off
+     * from it, continue without it: the one way to break the majority policy.
      */
     @Test
     void ports_that_are_closed_while_transports_are_replaced_prove_no_deaths() {
@@ -64,8 +64,8 @@ class BundleUpdatesTest {
     }
 
     /**
-     * C votes for the new epoch and is cut off. The old epoch then excludes it, but the new one can't, because B's protocol never returns.
-     * A stayed blocked forever: C could neither enter the new epoch nor rejoin.
+     * C votes for the new epoch and is cut off. The old epoch then excludes it, but the new one can't, because B's
+     * protocol never returns. A stayed blocked forever: C could neither enter the new epoch nor rejoin.
      */
     @Test
     void a_member_that_only_the_old_epoch_has_excluded_rejoins() {
@@ -82,8 +82,8 @@ class BundleUpdatesTest {
     }
 
     /**
-     * C's transport is away, so only A and B have the latest entries. A crashes. B can't update its transport without C, and rejoins. It
-     * dropped its state, and the group continued with C's.
+     * C's transport is away, so only A and B have the latest entries. A crashes. B can't update its transport without
+     * C, and rejoins. It dropped its state, and the group continued with C's.
      */
     @Test
     void a_member_that_rejoins_after_a_failed_update_retains_its_state() {
@@ -99,19 +99,28 @@ class BundleUpdatesTest {
         }
     }
 
-    /** The other members of its view were dead, and a model's update kept it from retaining its state. The group was founded again. */
+    /**
+     * The other members of its view were dead, and a model's update kept it from retaining its state. The group was
+     * founded again.
+     */
     @Test
     void the_last_living_member_stays_after_a_failed_update() {
         RingRuns.REPLACED.pass(1841578823746909L);
     }
 
-    /** The last member of the ring could not leave during another member's update, and dropped the answers that it collected meanwhile. */
+    /**
+     * The last member of the ring could not leave during another member's update, and dropped the answers that it
+     * collected meanwhile.
+     */
     @Test
     void a_leaving_member_submits_the_answers_that_it_collects() {
         RingRuns.REPLACED.pass(1798402606401616L);
     }
 
-    /** The old epoch removed two of four members after its end. They never began the new one, which could not be recovered without them. */
+    /**
+     * The old epoch removed two of four members after its end. They never began the new one, which could not be
+     * recovered without them.
+     */
     @Test
     void members_that_crash_during_a_protocol_update_get_the_end_of_the_old_epoch() {
         QuorumRuns.REPLACED_DURABLE.pass(1841583019019561L);

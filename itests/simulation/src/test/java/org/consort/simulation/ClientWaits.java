@@ -20,7 +20,10 @@ final class ClientWaits implements Application {
     @Override
     public void started(Process process) {}
 
-    /** A node that is blocked gets no requests, so the time between two answers counts as well. A failure is an endless wait. */
+    /**
+     * A node that is blocked gets no requests, so the time between two answers counts as well. A failure is an endless
+     * wait.
+     */
     @Override
     public void answered(Answer answer) {
         firstNanos = Math.min(firstNanos, answer.askedNanos());

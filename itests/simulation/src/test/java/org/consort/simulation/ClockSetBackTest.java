@@ -12,7 +12,9 @@ import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A machine loses power, and its clock is a minute behind when it comes back. Its node has to become a member again. */
+/**
+ * A machine loses power, and its clock is a minute behind when it comes back. Its node has to become a member again.
+ */
 class ClockSetBackTest {
 
     @ParameterizedTest

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each run has at least 1,000 consecutive collective operations, while members crash, pause and are cut off, and the stack and the model change. */
+/**
+ * Each run has at least 1,000 consecutive collective operations, while members crash, pause and are cut off, and the
+ * stack and the model change.
+ */
 @Tag("full")
 class CollectivesTest {
 

@@ -20,8 +20,9 @@ import org.consort.testkit.sim.Application;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * Every process calls one collective operation after another, recovers after each failure, and joins again when it has lost its rank. The workload
- * checks each result, and that all members of a communicator see the same outcome of each operation.
+ * Every process calls one collective operation after another, recovers after each failure, and joins again when it has
+ * lost its rank. The workload checks each result, and that all members of a communicator see the same outcome of each
+ * operation.
  */
 final class CollectivesWorkload implements Application {
 
@@ -68,18 +69,17 @@ final class CollectivesWorkload implements Application {
 
     private void call(Process process, Communicator on, int number) {
         Position position = new Position(on.id(), number);
-        Outcome.of(operation(on, new SeededRandom(on.id() * 100_003 + number)))
-                .thenAccept(outcome -> {
-                    if (outcome instanceof Outcome.Done<Boolean> isRight) {
-                        agree(position, isRight.value() ? "done by " + on.members() : "a wrong result");
-                        process.after(1, () -> call(process, on, number + 1));
-                        return;
-                    }
-                    if (outcome instanceof Outcome.Rejected) {
-                        agree(position, outcome.toString());
-                    }
-                    start(process, on.recover());
-                });
+        Outcome.of(operation(on, new SeededRandom(on.id() * 100_003 + number))).thenAccept(outcome -> {
+            if (outcome instanceof Outcome.Done<Boolean> isRight) {
+                agree(position, isRight.value() ? "done by " + on.members() : "a wrong result");
+                process.after(1, () -> call(process, on, number + 1));
+                return;
+            }
+            if (outcome instanceof Outcome.Rejected) {
+                agree(position, outcome.toString());
+            }
+            start(process, on.recover());
+        });
     }
 
     private void agree(Position position, String outcome) {

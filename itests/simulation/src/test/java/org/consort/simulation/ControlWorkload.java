@@ -24,8 +24,8 @@ import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * Peer-to-peer control with an application at each node: it registers its handlers once, before the first incarnation, and submits changes as long as
- * the timers of its machines run.
+ * Peer-to-peer control with an application at each node: it registers its handlers once, before the first incarnation,
+ * and submits changes as long as the timers of its machines run.
  */
 final class ControlWorkload extends WrappedFactory {
 

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members wait for dead ones, and continue when they have learned all that they need from the crash reports, whoever got them first. */
+/**
+ * Members wait for dead ones, and continue when they have learned all that they need from the crash reports, whoever
+ * got them first.
+ */
 class CrashReportsTest {
 
     private static final long RETURN_MILLIS = 2_500;
@@ -42,7 +45,9 @@ class CrashReportsTest {
         }
     }
 
-    /** The epoch ends right after a bypassed member has returned, before the others have taken it out of their reports. */
+    /**
+     * The epoch ends right after a bypassed member has returned, before the others have taken it out of their reports.
+     */
     @Test
     void after_a_stack_change_that_waited_for_a_bypassed_member() {
         ProtocolStack next = new ProtocolStack(RingFactory.TYPE, Map.of("window.bytes", "9000"));
@@ -69,7 +74,10 @@ class CrashReportsTest {
         }
     }
 
-    /** Three of five agree on a view without b, and lose power before e consents. Only e knows that nothing was decided, but b coordinates. */
+    /**
+     * Three of five agree on a view without b, and lose power before e consents. Only e knows that nothing was decided,
+     * but b coordinates.
+     */
     @Test
     void the_coordinator_was_left_out() {
         for (long gap = 290; gap <= 390; gap += 50) {

@@ -40,11 +40,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Three or five durable nodes lose power while they write. A minority of their disks is damaged, and they start in a random order.
+ * Three or five durable nodes lose power while they write. A minority of their disks is damaged, and they start in a
+ * random order.
  *
- * <p>An acknowledged write must be served if intact disks of a majority of the voters hold it. If fewer hold it, the damaged disks may outvote
- * them, as in any Raft. A node that knows it to be committed must then keep its log, and refuse the others. Any other holder must save it before it is
- * overwritten. The test searches the disks' bytes to find out who holds a write.
+ * <p>An acknowledged write must be served if intact disks of a majority of the voters hold it. If fewer hold it, the
+ * damaged disks may outvote them, as in any Raft. A node that knows it to be committed must then keep its log, and
+ * refuse the others. Any other holder must save it before it is overwritten. The test searches the disks' bytes to find
+ * out who holds a write.
  */
 class DamagedDisksTest {
 
@@ -186,7 +188,10 @@ class DamagedDisksTest {
                     .collect(Collectors.toSet());
         }
 
-        /** The simulator's own checkers assume honest disks. Only its verdict that all nodes have come to rest with equal states applies. */
+        /**
+         * The simulator's own checkers assume honest disks. Only its verdict that all nodes have come to rest with
+         * equal states applies.
+         */
         Ending check(SimResult result) {
             String run = "seed " + result.schedule().seed() + ": ";
             List<Event.FinalState> nodes = result.history().all(Event.FinalState.class);

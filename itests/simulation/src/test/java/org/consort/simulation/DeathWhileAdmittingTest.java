@@ -16,7 +16,10 @@ import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A group of two admits a third node, and the member that does not serve the joiner crashes meanwhile. The others continue, whichever frame was its last one. */
+/**
+ * A group of two admits a third node, and the member that does not serve the joiner crashes meanwhile. The others
+ * continue, whichever frame was its last one.
+ */
 class DeathWhileAdmittingTest {
 
     private static final int RUNS = Seeds.scaled(150, 14);

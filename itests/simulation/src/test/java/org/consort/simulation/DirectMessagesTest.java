@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Direct messages between whole nodes that crash, pause and are cut off, while links break and the stack, the transport and its bundle change. */
+/**
+ * Direct messages between whole nodes that crash, pause and are cut off, while links break and the stack, the transport
+ * and its bundle change.
+ */
 @Tag("full")
 class DirectMessagesTest {
 
@@ -34,7 +37,10 @@ class DirectMessagesTest {
         assertEquals(Set.of("Done", "NotExecuted", "Rejected", "Unknown"), outcomes.keySet());
     }
 
-    /** A change of the protocol alone was ordered right after a migration, and moved the group back to the old transport. */
+    /**
+     * A change of the protocol alone was ordered right after a migration, and moved the group back to the old
+     * transport.
+     */
     @Test
     void a_late_proposal_does_not_undo_a_migration() {
         long seed = 1841578031399936L;

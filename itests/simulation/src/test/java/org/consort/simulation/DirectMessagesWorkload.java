@@ -20,7 +20,10 @@ import org.consort.View;
 import org.consort.testkit.sim.Application;
 import org.consort.testkit.sim.SeededRandom;
 
-/** Each process sends messages and requests to random members. The workload checks what receivers see, and that each outcome is true. */
+/**
+ * Each process sends messages and requests to random members. The workload checks what receivers see, and that each
+ * outcome is true.
+ */
 final class DirectMessagesWorkload implements Application {
 
     private static final Duration TIMEOUT = Duration.ofMillis(700);

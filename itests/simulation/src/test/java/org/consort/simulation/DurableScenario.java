@@ -220,7 +220,8 @@ final class DurableScenario implements Application {
             Function<Group, CompletableFuture<?>> request,
             Predicate<Outcome<?>> isRight) {
         AtomicReference<Outcome<?>> outcome = new AtomicReference<>(new Outcome.Unknown<>("no answer"));
-        steps.add(new Step(nowMillis, node, group -> Outcome.of(request.apply(group)).thenAccept(outcome::set)));
+        steps.add(new Step(
+                nowMillis, node, group -> Outcome.of(request.apply(group)).thenAccept(outcome::set)));
         long dueMillis = pause(millis).nowMillis;
         steps.add(new Step(dueMillis, node, group -> {
             if (!isRight.test(outcome.get())) {

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Groups with logs on disk: all processes are killed, disks are full, slow, fail and flip bits; nothing acknowledged is lost. */
+/**
+ * Groups with logs on disk: all processes are killed, disks are full, slow, fail and flip bits; nothing acknowledged is
+ * lost.
+ */
 class DurableSeedsTest {
 
     @FixedSeeds(500)
@@ -44,8 +47,9 @@ class DurableSeedsTest {
     }
 
     /**
-     * A closed port that was reported while the group was moving there, so that it was false evidence (199, 531); one where a peer had only been
-     * looked for (1308); a snapshot that was dropped while the next incarnation read it (2432); a join request that was answered later, at the address of another transport (2021).
+     * A closed port that was reported while the group was moving there, so that it was false evidence (199, 531); one
+     * where a peer had only been looked for (1308); a snapshot that was dropped while the next incarnation read it
+     * (2432); a join request that was answered later, at the address of another transport (2021).
      */
     @ParameterizedTest
     @ValueSource(longs = {199, 531, 1308, 2021, 2432})
@@ -53,7 +57,9 @@ class DurableSeedsTest {
         QuorumRuns.DURABLE_TRANSPORTS.pass(seed);
     }
 
-    /** The configuration of a node is what a founder would begin with. It says nothing about what the group had last. */
+    /**
+     * The configuration of a node is what a founder would begin with. It says nothing about what the group had last.
+     */
     @Test
     void a_group_that_was_moved_to_disk_outlives_its_processes_whatever_is_configured() {
         ProtocolStack durable = new ProtocolStack("quorum", Map.of("storage", "durable"));

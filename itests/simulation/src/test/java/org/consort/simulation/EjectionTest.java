@@ -16,7 +16,10 @@ import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.api.Test;
 
-/** Members whose state differs from the group's are ejected, and rejoin with the group's state, while the others continue. */
+/**
+ * Members whose state differs from the group's are ejected, and rejoin with the group's state, while the others
+ * continue.
+ */
 class EjectionTest {
 
     private static final Schedule.Load LOAD = new Schedule.Load(3_000, 20_000, 100, 0.8);

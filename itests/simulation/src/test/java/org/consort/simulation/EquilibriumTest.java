@@ -32,7 +32,10 @@ class EquilibriumTest {
     private static final int MAX_SEEDS = 20;
     private static final long FAULTS_MILLIS = 1_200;
 
-    /** A member that was cut off rejoins after more than two seconds, and proposes for another one; then all need time to settle. */
+    /**
+     * A member that was cut off rejoins after more than two seconds, and proposes for another one; then all need time
+     * to settle.
+     */
     private static final long MILLIS = 6_000;
 
     @Test

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Something between the nodes refuses connections for a while, so that each side finds the other's ports closed. At most one side continues, and
- * afterwards they are one group again.
+ * Something between the nodes refuses connections for a while, so that each side finds the other's ports closed. At
+ * most one side continues, and afterwards they are one group again.
  */
 class FalseEvidenceTest {
 

@@ -31,21 +31,23 @@ import org.consort.simulation.FeaturesRuntime.Operation;
 import org.consort.spi.feature.StoredFeatures;
 
 /**
- * Checks the features model from outside: through its public API, and the calls that its runtimes get. It replays the committed requests
- * itself. {@link FeaturesDeployment} checks each deployment.
+ * Checks the features model from outside: through its public API, and the calls that its runtimes get. It replays the
+ * committed requests itself. {@link FeaturesDeployment} checks each deployment.
  *
  * <p>An acknowledged commit must survive when the group is founded again, with two exceptions:
  *
  * <ol>
- *   <li>At the founding, a disk with the highest revision lacks it. Disks are all that is left, and revisions are all that orders them.
- *       Either every disk that stored the commit is lost, or none did and the result said so, or the second case has replaced it.
- *   <li>An operator's change starts before the commit is restored. The new group can't know what is on a disk that has not been read, and
- *       to wait for every disk would block it forever if one is gone. The change is based on the features without the commit, and one of
- *       the two must be given up.
+ *   <li>At the founding, a disk with the highest revision lacks it. Disks are all that is left, and revisions are all
+ *       that orders them. Either every disk that stored the commit is lost, or none did and the result said so, or the
+ *       second case has replaced it.
+ *   <li>An operator's change starts before the commit is restored. The new group can't know what is on a disk that has
+ *       not been read, and to wait for every disk would block it forever if one is gone. The change is based on the
+ *       features without the commit, and one of the two must be given up.
  * </ol>
  *
- * <p>A group in memory continues from an older copy if all members of its newest view die. That rewinds the log, and every model loses
- * what those members had decided. The simulator checks that this was allowed. From then on, only termination is checked here.
+ * <p>A group in memory continues from an older copy if all members of its newest view die. That rewinds the log, and
+ * every model loses what those members had decided. The simulator checks that this was allowed. From then on, only
+ * termination is checked here.
  */
 final class FeaturesChecker {
 
@@ -53,7 +55,10 @@ final class FeaturesChecker {
     static final class Line {
         /** Whether members were asked to start an operator's change. */
         boolean hasChanged;
-        /** A restore is allowed until a change starts that was submitted after the group was last founded or forced. Both are log indexes. */
+        /**
+         * A restore is allowed until a change starts that was submitted after the group was last founded or forced.
+         * Both are log indexes.
+         */
         private long lastChange;
 
         private long lastRestart;
@@ -287,7 +292,10 @@ final class FeaturesChecker {
         return all.runBy(at.member(at.self.name()).orElseThrow());
     }
 
-    /** A member that becomes ready has carried out all decisions. It stays ready during a deployment, and must catch up by its end. */
+    /**
+     * A member that becomes ready has carried out all decisions. It stays ready during a deployment, and must catch up
+     * by its end.
+     */
     void checkReadiness(FeaturesReplica at) {
         FeaturesNode node = at.node();
         boolean isReady = at.features.whyNotReady().isEmpty();

@@ -91,7 +91,10 @@ final class FeaturesDeployment {
         return commits;
     }
 
-    /** A member that left before it was asked to start has no vote: it never ran the version, and its report may be lost. */
+    /**
+     * A member that left before it was asked to start has no vote: it never ran the version, and its report may be
+     * lost.
+     */
     private Stream<Member> remaining() {
         return voters.stream().filter(each -> step(each) != Step.LEFT);
     }
@@ -141,8 +144,8 @@ final class FeaturesDeployment {
     }
 
     /**
-     * Whether a member returns to the previous version, and the group waits for it. It can't wait for one that has left or does not
-     * answer, or the deployment would never end. The result shows this as a new problem.
+     * Whether a member returns to the previous version, and the group waits for it. It can't wait for one that has left
+     * or does not answer, or the deployment would never end. The result shows this as a new problem.
      */
     private boolean returns(MemberId member) {
         MemberResult result = result(latest, member.name());

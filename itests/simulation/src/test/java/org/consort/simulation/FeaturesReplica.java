@@ -24,10 +24,16 @@ import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 import org.consort.testkit.sim.SeededRandom;
 
-/** Wraps the model's state machine. It shows each state to the checker, speeds up the timers, and rejects some submissions as busy. */
+/**
+ * Wraps the model's state machine. It shows each state to the checker, speeds up the timers, and rejects some
+ * submissions as busy.
+ */
 final class FeaturesReplica implements StateMachine {
 
-    /** The virtual time that the model takes for a second. The simulator's failure detector is faster than a real one by as much. */
+    /**
+     * The virtual time that the model takes for a second. The simulator's failure detector is faster than a real one by
+     * as much.
+     */
     static final long SECOND_MILLIS = 40;
 
     final MemberId self;

@@ -16,7 +16,10 @@ import org.consort.testkit.sim.SeededRandom;
 /** A change that a client has submitted, and what has become of it. */
 final class FeaturesRequest {
 
-    /** What is wrong with a version. Its document names the defect, followed by the only node that has it, if there is one. */
+    /**
+     * What is wrong with a version. Its document names the defect, followed by the only node that has it, if there is
+     * one.
+     */
     enum Defect {
         NONE,
         UNRESOLVED,
@@ -34,8 +37,8 @@ final class FeaturesRequest {
     private static final int SHARED_JARS = 4;
 
     /**
-     * Each word of a jar has its position, the jar's number and this mark. So a chunk is recognized without decoding its entry. The mark
-     * comes last, where other entries have the high bytes of a number, or text.
+     * Each word of a jar has its position, the jar's number and this mark. So a chunk is recognized without decoding
+     * its entry. The mark comes last, where other entries have the high bytes of a number, or text.
      */
     private static final long MARK = 0x7A5CL;
 
@@ -82,7 +85,10 @@ final class FeaturesRequest {
                 : defect + " " + RandomSchedules.name(random.below(FeaturesRun.NODES));
     }
 
-    /** Most jars are small. Some fill exactly one chunk, some need two, and a few need more than the submitter sends at once. */
+    /**
+     * Most jars are small. Some fill exactly one chunk, some need two, and a few need more than the submitter sends at
+     * once.
+     */
     private static byte[] jar(int number) {
         int words = number % 61 == 9 ? 75_000 : number % 13 == 1 ? 9_000 : number % 29 == 6 ? 8_192 : 1 + number % 50;
         ByteBuffer jar = ByteBuffer.allocate(words * Long.BYTES);

@@ -17,8 +17,8 @@ import org.consort.testkit.sim.Application;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * One run of the features model: its nodes and their disks. After the faults, the group must come to rest three times: as it is, with all
- * runtimes attached, and after one more installation.
+ * One run of the features model: its nodes and their disks. After the faults, the group must come to rest three times:
+ * as it is, with all runtimes attached, and after one more installation.
  */
 final class FeaturesRun extends WrappedFactory implements Application {
 
@@ -135,7 +135,10 @@ final class FeaturesRun extends WrappedFactory implements Application {
                 && group.view().size() == NODES;
     }
 
-    /** Whether the group itself has not come back. The simulator's {@code LivenessCheck} decides whether that is allowed. */
+    /**
+     * Whether the group itself has not come back. The simulator's {@code LivenessCheck} decides whether that is
+     * allowed.
+     */
     boolean isBlocked() {
         return !nodes.values().stream().allMatch(FeaturesRun::isInGroup);
     }

@@ -194,7 +194,10 @@ final class FeaturesRuntime implements FeatureRuntime {
         return Optional.empty();
     }
 
-    /** Only the newest version shows its defect. Otherwise one that was committed while this node was away would stop all deployments. */
+    /**
+     * Only the newest version shows its defect. Otherwise one that was committed while this node was away would stop
+     * all deployments.
+     */
     private boolean has(Defect defect, Call call) {
         return call.task.selected().stream()
                 .anyMatch(each -> defect.affects(each, node.name()) && !run.checker.wasCommitted(each));

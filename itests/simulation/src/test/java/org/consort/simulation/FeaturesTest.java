@@ -29,8 +29,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Features are installed, updated and removed, while runtimes fail, members crash, pause and are cut off, and all nodes restart. The seed
- * selects the ring, the quorum protocol, or the quorum protocol with logs on disk. Planted flaws are caught.
+ * Features are installed, updated and removed, while runtimes fail, members crash, pause and are cut off, and all nodes
+ * restart. The seed selects the ring, the quorum protocol, or the quorum protocol with logs on disk. Planted flaws are
+ * caught.
  */
 @Tag("full")
 class FeaturesTest {
@@ -144,7 +145,10 @@ class FeaturesTest {
                 .withExtraFaults(faults);
     }
 
-    /** All nodes stop. The first seed, which is the likely founder, may have missed the last deployments, or lose its disk. */
+    /**
+     * All nodes stop. The first seed, which is the likely founder, may have missed the last deployments, or lose its
+     * disk.
+     */
     private static List<Schedule.Timed> restart(SeededRandom random, long at, boolean isDurable) {
         Schedule.Timed all = Schedule.at(at, new Fault.KillAll(random.chance(0.5), 400));
         long earlier = random.between(0, 900);

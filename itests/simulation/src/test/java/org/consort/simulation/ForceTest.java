@@ -100,7 +100,10 @@ class ForceTest {
         }
     }
 
-    /** Whatever was delivered anywhere is held by three of four: so by one of the two remaining members, delivered there or not. */
+    /**
+     * Whatever was delivered anywhere is held by three of four: so by one of the two remaining members, delivered there
+     * or not.
+     */
     @Test
     void all_that_anybody_had_survives_the_loss_of_half_of_the_members() {
         for (long seed = 1; seed <= Seeds.scaled(20, 2); seed++) {
@@ -185,7 +188,10 @@ class ForceTest {
         }
     }
 
-    /** All processes were killed. Of three nodes, one has the log, but is in no view. The others do not return, or one of them has lost its disk. */
+    /**
+     * All processes were killed. Of three nodes, one has the log, but is in no view. The others do not return, or one
+     * of them has lost its disk.
+     */
     @Test
     void a_node_that_can_not_recover_the_group_from_its_log_goes_on_with_it() {
         for (long seed = 1; seed <= Seeds.scaled(10, 3); seed++) {
@@ -206,7 +212,10 @@ class ForceTest {
         }
     }
 
-    /** The log of the first member begins with a view in which it is alone. Entries of members that joined later were left out. */
+    /**
+     * The log of the first member begins with a view in which it is alone. Entries of members that joined later were
+     * left out.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"a", "b", "c"})
     void a_node_that_goes_on_with_its_log_keeps_the_entries_of_all_members(String last) {

@@ -49,7 +49,10 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Reads the frames that each release sent. Never change these files: if this test fails, so would a user's rolling upgrade. */
+/**
+ * Reads the frames that each release sent. Never change these files: if this test fails, so would a user's rolling
+ * upgrade.
+ */
 class FrozenFramesTest {
 
     private static final Path RELEASES = Path.of("src/test/resources/formats");

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 
 class FullDiskTest {
 
-    /** Two of three members continue without the third, and lose power. The third can continue only if both return with their last view. */
+    /**
+     * Two of three members continue without the third, and lose power. The third can continue only if both return with
+     * their last view.
+     */
     @Test
     void the_last_view_is_written_when_the_disk_has_space_again() {
         SimResult result = RingRuns.whole(Schedule.quiet(1, 3)

@@ -1,6 +1,5 @@
 package org.consort.simulation;
 
-import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -23,10 +22,14 @@ import org.consort.testkit.sim.SimMachine;
 import org.consort.testkit.sim.SimSite;
 import org.consort.testkit.sim.VirtualClock;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Members send as much as their links allow, and nothing fails. Each also asks for read points, as a holder of a lock does, and makes small writes. */
+/**
+ * Members send as much as their links allow, and nothing fails. Each also asks for read points, as a holder of a lock
+ * does, and makes small writes.
+ */
 class FullLinkTest {
 
     private static final long MILLI = VirtualClock.MILLI;
@@ -103,8 +106,17 @@ class FullLinkTest {
         "ring,   7, 7,   20,  128000, ATOMIC,      10, 0.8,  1200"
     })
     void nor_does_it_when_five_or_seven_members_send(
-            String protocol, int members, int senders, int mbits, int size, Delivery level, int seconds, double share, long writeMillis) {
-        load_alone_costs_no_lock_no_leader_and_no_member(protocol, members, senders, mbits, size, level, seconds, share, writeMillis);
+            String protocol,
+            int members,
+            int senders,
+            int mbits,
+            int size,
+            Delivery level,
+            int seconds,
+            double share,
+            long writeMillis) {
+        load_alone_costs_no_lock_no_leader_and_no_member(
+                protocol, members, senders, mbits, size, level, seconds, share, writeMillis);
     }
 
     @ParameterizedTest
@@ -165,7 +177,10 @@ class FullLinkTest {
         assertTrue(users.stream().allMatch(user -> user.longestSilenceMillis < LEASE_MILLIS), users::toString);
     }
 
-    /** Blocks grow after the first messages were split, so one block has the fragments of several, and whole ones between them. */
+    /**
+     * Blocks grow after the first messages were split, so one block has the fragments of several, and whole ones
+     * between them.
+     */
     @ParameterizedTest
     @CsvSource({"ring", "quorum"})
     void messages_that_were_split_for_a_slow_link_arrive_whole_and_in_order(String protocol) {

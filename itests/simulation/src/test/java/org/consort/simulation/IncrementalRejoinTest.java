@@ -62,7 +62,10 @@ class IncrementalRejoinTest {
         }
     }
 
-    /** Without resilience, a member delivers entries that the others never receive. They order other entries at those indexes. */
+    /**
+     * Without resilience, a member delivers entries that the others never receive. They order other entries at those
+     * indexes.
+     */
     @Test
     void not_if_the_node_has_entries_that_the_group_lacks() {
         long full = 0;

@@ -16,7 +16,9 @@ import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** All members but one crash. The last one continues as soon as it knows that the others did not continue without it. */
+/**
+ * All members but one crash. The last one continues as soon as it knows that the others did not continue without it.
+ */
 class LastMemberTest {
 
     private static final int RESTART_MILLIS = 4_000;
@@ -50,7 +52,10 @@ class LastMemberTest {
         }
     }
 
-    /** Runs a group for 12 s, of which all members but the first crash after 1 s. Returns how many messages each incarnation has delivered. */
+    /**
+     * Runs a group for 12 s, of which all members but the first crash after 1 s. Returns how many messages each
+     * incarnation has delivered.
+     */
     private static Map<String, Long> run(long seed, int members, Fault.Crash how, long gapMillis) {
         List<Schedule.Timed> faults = new ArrayList<>();
         for (int i = 1; i < members; i++) {

@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Leases and branches of the database, while members crash, pause and are cut off, and the stack and the model change. */
+/**
+ * Leases and branches of the database, while members crash, pause and are cut off, and the stack and the model change.
+ */
 class LeasesTest {
 
     private static final int TICK = 11;

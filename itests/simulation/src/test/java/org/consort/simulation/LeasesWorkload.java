@@ -16,8 +16,8 @@ import org.consort.database.Transaction;
 import org.consort.testkit.sim.Application;
 
 /**
- * Processes compete for two rows, as clients of etcd do: a branch writes them with a lease if they are absent. The winner renews its lease a
- * few times, and then lets it expire.
+ * Processes compete for two rows, as clients of etcd do: a branch writes them with a lease if they are absent. The
+ * winner renews its lease a few times, and then lets it expire.
  */
 final class LeasesWorkload implements Application {
 
@@ -65,18 +65,17 @@ final class LeasesWorkload implements Application {
                         Transaction.builder())
                 .scan(TABLE, KeyRange.all(), 2)
                 .build();
-        Outcome.of(process.group().get(Database.class).submit(claim))
-                .thenAccept(outcome -> {
-                    if (outcome instanceof Outcome.Done<CommitResult> done && hasWon(done.value())) {
-                        Term term = new Term();
-                        term.wonNanos = process.nowNanos();
-                        term.promisedNanos = askedNanos + TIME.toNanos();
-                        terms.put(done.value().revision(), term);
-                        renew(process, lease, term, RENEWALS);
-                    } else {
-                        started(process);
-                    }
-                });
+        Outcome.of(process.group().get(Database.class).submit(claim)).thenAccept(outcome -> {
+            if (outcome instanceof Outcome.Done<CommitResult> done && hasWon(done.value())) {
+                Term term = new Term();
+                term.wonNanos = process.nowNanos();
+                term.promisedNanos = askedNanos + TIME.toNanos();
+                terms.put(done.value().revision(), term);
+                renew(process, lease, term, RENEWALS);
+            } else {
+                started(process);
+            }
+        });
     }
 
     private boolean hasWon(CommitResult result) {

@@ -15,8 +15,9 @@ import org.consort.testkit.sim.SimMachine;
 import org.consort.testkit.sim.VirtualClock;
 
 /**
- * Applications that take turns with one lock, and the rule <em>Exclusive</em>: it never has two holders, and its fencing tokens rise. As with
- * {@code DistributedLock}, a holder relies on it for three quarters of the suspicion timeout after it has asked for a read point that it got.
+ * Applications that take turns with one lock, and the rule <em>Exclusive</em>: it never has two holders, and its
+ * fencing tokens rise. As with {@code DistributedLock}, a holder relies on it for three quarters of the suspicion
+ * timeout after it has asked for a read point that it got.
  */
 final class LockClients {
 
@@ -115,13 +116,12 @@ final class LockClients {
         private void release() {
             isReleasing = true;
             isWaiting = true;
-            Outcome.of(group.get(Database.class).unlock(handle.orElseThrow()))
-                    .thenAccept(outcome -> {
-                        isWaiting = false;
-                        if (outcome.isDone() || outcome instanceof Outcome.Rejected) {
-                            handle = Optional.empty();
-                        }
-                    });
+            Outcome.of(group.get(Database.class).unlock(handle.orElseThrow())).thenAccept(outcome -> {
+                isWaiting = false;
+                if (outcome.isDone() || outcome instanceof Outcome.Rejected) {
+                    handle = Optional.empty();
+                }
+            });
         }
     }
 }

@@ -132,8 +132,7 @@ final class MemoryClient {
         long expected = region(mine, EXCHANGED).getLong(offset(EXCHANGED));
         long value = shared.value();
         AcknowledgedWrites.Release release = notes.releases();
-        Outcome.of(
-                        region(mine, EXCHANGED).compareAndExchange(NumberType.LONG, offset(EXCHANGED), expected, value))
+        Outcome.of(region(mine, EXCHANGED).compareAndExchange(NumberType.LONG, offset(EXCHANGED), expected, value))
                 .thenAccept(reply -> {
                     long before = reply instanceof Outcome.Done<Long> done ? done.value() : 0;
                     notes.recordOutcome(
@@ -170,12 +169,11 @@ final class MemoryClient {
         if (notes.own(cell).isPresent()) {
             return;
         }
-        Outcome.of(region(mine, cell).getAcquire(NumberType.LONG, offset(cell)))
-                .thenAccept(reply -> {
-                    if (reply instanceof Outcome.Done<Long> done) {
-                        shared.order.read(name, cell, done.value(), Optional.empty());
-                    }
-                });
+        Outcome.of(region(mine, cell).getAcquire(NumberType.LONG, offset(cell))).thenAccept(reply -> {
+            if (reply instanceof Outcome.Done<Long> done) {
+                shared.order.read(name, cell, done.value(), Optional.empty());
+            }
+        });
     }
 
     private void read(Session mine) {

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Shared memory, while members crash, pause, join, are cut off, change their stack and update the model. Planted flaws are caught. */
+/**
+ * Shared memory, while members crash, pause, join, are cut off, change their stack and update the model. Planted flaws
+ * are caught.
+ */
 class MemoryTest {
 
     private static final int MAX_SEEDS = 60;

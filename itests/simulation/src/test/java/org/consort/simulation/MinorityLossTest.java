@@ -9,8 +9,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * If a minority of the members dies, nothing is lost, and the others continue: while a partition heals, while others still receive the group's state, or
- * at any other time.
+ * If a minority of the members dies, nothing is lost, and the others continue: while a partition heals, while others
+ * still receive the group's state, or at any other time.
  */
 class MinorityLossTest {
 
@@ -30,10 +30,10 @@ class MinorityLossTest {
     }
 
     /**
-     * A node whose clock was set back and whose disk was full used the incarnation of a dead member again (317). The founder alone had a vote (95). A
-     * member that had two views to commit gave a vote only to the joiner of the second (153). Suspected members that were heard again kept no votes (801).
-     * After an outage, the first members with links took the votes of the others (538). Joiners gave up when their sponsor died, and counted as dead voters
-     * (633).
+     * A node whose clock was set back and whose disk was full used the incarnation of a dead member again (317). The
+     * founder alone had a vote (95). A member that had two views to commit gave a vote only to the joiner of the second
+     * (153). Suspected members that were heard again kept no votes (801). After an outage, the first members with links
+     * took the votes of the others (538). Joiners gave up when their sponsor died, and counted as dead voters (633).
      */
     @ParameterizedTest
     @ValueSource(longs = {5_000_317, 7_000_095, 8_000_153, 8_000_801, 1_755_800_963_312_538L, 1_755_800_963_312_633L})
@@ -63,7 +63,10 @@ class MinorityLossTest {
         RingRuns.ADVERSE.pass(1_841_327_042_436_887L);
     }
 
-    /** A refused connection proved a death (1). The ring counted members that it then left out (4). A restarted node ignored its last view (24). */
+    /**
+     * A refused connection proved a death (1). The ring counted members that it then left out (4). A restarted node
+     * ignored its last view (24).
+     */
     @ParameterizedTest
     @ValueSource(longs = {1, 4, 24})
     void seeds_that_catch_earlier_bugs_pass(long seed) {

@@ -16,7 +16,9 @@ import org.consort.service.Services;
 import org.consort.testkit.check.CallsExactlyOnce.Told;
 import org.consort.testkit.sim.SeededRandom;
 
-/** Replicates services at a node, removes them and brings them back, and calls them; records the answers that it gets. */
+/**
+ * Replicates services at a node, removes them and brings them back, and calls them; records the answers that it gets.
+ */
 final class NotesClient {
 
     /** The services. The last one saves its whole state each time, and is replicated like the others. */
@@ -116,7 +118,9 @@ final class NotesClient {
                 && info.replicas().contains(new ServiceInfo.Replica(self, ServiceInfo.Role.READY, Map.of()));
     }
 
-    /** Compares what this node's object has in common with the page: the object may be ahead of the log, or behind it. */
+    /**
+     * Compares what this node's object has in common with the page: the object may be ahead of the log, or behind it.
+     */
     private void compare(String service, Notebook.Page page) {
         NotesObject object = objects.get(service);
         if (object.lineage.equals(page.lineage())) {

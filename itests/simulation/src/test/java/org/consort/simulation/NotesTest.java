@@ -10,7 +10,10 @@ import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Replicated services, while objects come and go, and members crash, pause, join, are cut off, and change their stack. Planted flaws are caught. */
+/**
+ * Replicated services, while objects come and go, and members crash, pause, join, are cut off, and change their stack.
+ * Planted flaws are caught.
+ */
 class NotesTest {
 
     private static final int MAX_SEEDS = 400;

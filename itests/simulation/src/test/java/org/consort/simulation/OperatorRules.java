@@ -36,8 +36,8 @@ import org.consort.testkit.sim.SimMachine;
 import org.consort.testkit.sim.VirtualClock;
 
 /**
- * The applications of an {@link OperatorRun}, and the rules <em>Kept</em> and <em>Honest</em>. Each write creates something with a new name in one of
- * the models, and nothing is ever deleted.
+ * The applications of an {@link OperatorRun}, and the rules <em>Kept</em> and <em>Honest</em>. Each write creates
+ * something with a new name in one of the models, and nothing is ever deleted.
  */
 final class OperatorRules {
     private static final Pattern WRITE = Pattern.compile("w\\d{5}");
@@ -62,7 +62,10 @@ final class OperatorRules {
         long lastRefusedNanos = Long.MIN_VALUE;
         int open;
 
-        /** Since when some request has been open. An earlier one, refused with a condition, is no proof that the member could not serve since. */
+        /**
+         * Since when some request has been open. An earlier one, refused with a condition, is no proof that the member
+         * could not serve since.
+         */
         long openNanos;
     }
 

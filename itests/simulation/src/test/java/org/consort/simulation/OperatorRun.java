@@ -41,8 +41,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A simulated operator, who follows {@code docs/operations}. A run is a few random {@linkplain Task tasks}, and some of them meet faults. After each, the
- * group has to heal by itself, and {@link OperatorRules} checks that nothing is lost.
+ * A simulated operator, who follows {@code docs/operations}. A run is a few random {@linkplain Task tasks}, and some of
+ * them meet faults. After each, the group has to heal by itself, and {@link OperatorRules} checks that nothing is lost.
  */
 final class OperatorRun {
     private static final Logger LOG = LoggerFactory.getLogger(OperatorRun.class);

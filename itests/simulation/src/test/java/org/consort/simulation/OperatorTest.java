@@ -4,7 +4,10 @@ import org.consort.simulation.OperatorRun.Task;
 import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.Test;
 
-/** State is kept, the group heals, and the status is honest, whatever an operator does. The seeds take turns with ring, quorum and durable quorum. */
+/**
+ * State is kept, the group heals, and the status is honest, whatever an operator does. The seeds take turns with ring,
+ * quorum and durable quorum.
+ */
 class OperatorTest {
 
     @FixedSeeds(300)

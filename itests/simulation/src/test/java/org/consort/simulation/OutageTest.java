@@ -60,8 +60,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A durable group stands still for seconds, because two or three of its members die or pause. No process sees anything go back, and rows expire on
- * time.
+ * A durable group stands still for seconds, because two or three of its members die or pause. No process sees anything
+ * go back, and rows expire on time.
  */
 class OutageTest {
 
@@ -238,7 +238,10 @@ class OutageTest {
         }
     }
 
-    /** The simulated clocks differ by up to a second, and rows may expire early by as much. The database gets exact ones. */
+    /**
+     * The simulated clocks differ by up to a second, and rows may expire early by as much. The database gets exact
+     * ones.
+     */
     private static ModelFactory database(Flaw flaw, LongSupplier nanos) {
         return new WrappedFactory(new DatabaseFactory()) {
             @Override
@@ -265,7 +268,10 @@ class OutageTest {
                 });
     }
 
-    /** An excluded member can't take this machine's state over, and replays its log. The machine believes that it is in each of those views. */
+    /**
+     * An excluded member can't take this machine's state over, and replays its log. The machine believes that it is in
+     * each of those views.
+     */
     private static StateMachine showsReplay(StateMachine machine, MemberId id) {
         return (StateMachine) Proxy.newProxyInstance(
                 OutageTest.class.getClassLoader(), new Class<?>[] {StateMachine.class}, (self, method, arguments) -> {

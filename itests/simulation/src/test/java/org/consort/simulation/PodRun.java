@@ -28,9 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The simulated operator as a Kubernetes Deployment, with the settings of {@code docs/templates/spring-boot/kubernetes.yaml}. A pod has a new name and address,
- * and no volume. The tasks stay within the assumptions in {@code docs/reference/guarantees.md}. {@link LockClients} and {@link OperatorRules} check the
- * applications, and the group must serve within 30 s after DNS is right.
+ * The simulated operator as a Kubernetes Deployment, with the settings of
+ * {@code docs/templates/spring-boot/kubernetes.yaml}. A pod has a new name and address, and no volume. The tasks stay
+ * within the assumptions in {@code docs/reference/guarantees.md}. {@link LockClients} and {@link OperatorRules} check
+ * the applications, and the group must serve within 30 s after DNS is right.
  */
 final class PodRun {
 
@@ -50,7 +51,9 @@ final class PodRun {
         SCALE_TO_ZERO,
         /** Pods are removed and replaced, but still run behind a partition. */
         REMOVE,
-        /** All pods are cut off, evicted and replaced. Some stay in DNS, because their machines can't confirm their end. */
+        /**
+         * All pods are cut off, evicted and replaced. Some stay in DNS, because their machines can't confirm their end.
+         */
         EVICT,
         /** All pods but one are lost, and that one is out of reach while the new ones start. */
         HIDE_SURVIVOR,

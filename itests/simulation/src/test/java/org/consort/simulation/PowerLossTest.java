@@ -7,8 +7,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Machines lose power, all but one of them, and each node knows only some of the others as seeds. The nodes that return must find the one that still has
- * the group's state, and must not found another group.
+ * Machines lose power, all but one of them, and each node knows only some of the others as seeds. The nodes that return
+ * must find the one that still has the group's state, and must not found another group.
  */
 class PowerLossTest {
 
@@ -28,8 +28,9 @@ class PowerLossTest {
     }
 
     /**
-     * The returning nodes remembered only their last view, and not the member that had been left out before (190); that member was left out by others,
-     * and not suspected here (73, 189); it had joined again just before (8, 224); only some of the returning nodes knew of it (377).
+     * The returning nodes remembered only their last view, and not the member that had been left out before (190); that
+     * member was left out by others, and not suspected here (73, 189); it had joined again just before (8, 224); only
+     * some of the returning nodes knew of it (377).
      */
     @ParameterizedTest
     @ValueSource(

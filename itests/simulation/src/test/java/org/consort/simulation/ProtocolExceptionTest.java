@@ -60,7 +60,10 @@ class ProtocolExceptionTest {
         assertTrue(violation.contains("threw an exception"), violation);
     }
 
-    /** Depending on the seed, the protocol fails before, while or after the first snapshots are written. A node without a log refuses the force. */
+    /**
+     * Depending on the seed, the protocol fails before, while or after the first snapshots are written. A node without
+     * a log refuses the force.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"start", "checkpoint", "stored", "frame", "burstEnd|stop|close", "leader"})
     void another_protocol_continues_with_all_entries(String methods) {
@@ -74,7 +77,10 @@ class ProtocolExceptionTest {
         failAndForce(1841984137703424L, "burstEnd|stop|close");
     }
 
-    /** The first force is given at a member that has not seen the change to the durable stack, beside a node that has its log. */
+    /**
+     * The first force is given at a member that has not seen the change to the durable stack, beside a node that has
+     * its log.
+     */
     @Test
     void a_force_at_a_member_in_memory_asks_the_nodes_that_have_a_later_log() {
         Run run = new Run(3, ALL_NODES, "burstEnd|stop|close", callsBeforeFailure(3));

@@ -33,7 +33,9 @@ class QuorumSeedsTest {
         QuorumRuns.READS.pass(1838563981758498L);
     }
 
-    /** A member that had joined was the leader, and an older member lacked what was ordered before the leader joined. */
+    /**
+     * A member that had joined was the leader, and an older member lacked what was ordered before the leader joined.
+     */
     @Test
     void a_leader_that_never_had_what_another_lacks_gives_way() {
         QuorumRuns.BARE.pass(1838567856674942L);
@@ -54,7 +56,10 @@ class QuorumSeedsTest {
         QuorumRuns.BARE.pass(1841563837653044L);
     }
 
-    /** The sponsor paused. When it continued, the joiner had begun again, and took an old answer for the one to its new request. */
+    /**
+     * The sponsor paused. When it continued, the joiner had begun again, and took an old answer for the one to its new
+     * request.
+     */
     @Test
     void a_joiner_that_begins_again_is_not_sent_the_rest_of_the_old_transfer() {
         QuorumRuns.WORLD.pass(91_000_264L);
@@ -121,7 +126,10 @@ class QuorumSeedsTest {
         Seeds.fresh("quorum WORLD", 4).forEach(QuorumRuns.WORLD::pass);
     }
 
-    /** The leader and a joiner died. They may have committed the joiner's view, and more, so the third member rightly waits. */
+    /**
+     * The leader and a joiner died. They may have committed the joiner's view, and more, so the third member rightly
+     * waits.
+     */
     @Test
     void a_joiner_whose_view_may_be_committed_counts_as_a_voter() {
         QuorumRuns.BARE.pass(1841798581482682L);

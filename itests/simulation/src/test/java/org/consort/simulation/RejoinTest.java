@@ -23,7 +23,9 @@ import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.api.Test;
 
-/** Members that are believed dead while they are alive rejoin under load, and what was registered once keeps executing. */
+/**
+ * Members that are believed dead while they are alive rejoin under load, and what was registered once keeps executing.
+ */
 class RejoinTest {
 
     private static final Schedule.Load LOAD = new Schedule.Load(3_000, 20_000, 100, 0.8);

@@ -42,7 +42,10 @@ class RemainingCopiesTest {
         assertComplete(RingRuns::whole, members, faults);
     }
 
-    /** Messages from the dead still arrive when it runs again. They say that the group continued, but nobody is left who has its state. */
+    /**
+     * Messages from the dead still arrive when it runs again. They say that the group continued, but nobody is left who
+     * has its state.
+     */
     @Test
     void a_ring_continued_without_a_member_that_was_stopped() {
         List<Schedule.Timed> faults = kill(Set.of("b", "c"), true, Fault.DiskFate.KEPT);

@@ -27,7 +27,10 @@ import org.consort.testkit.sim.Trace;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients repeat each call of a counter at random nodes, with its ID, while members crash, pause and are cut off. Each ID must count exactly once. */
+/**
+ * Clients repeat each call of a counter at random nodes, with its ID, while members crash, pause and are cut off. Each
+ * ID must count exactly once.
+ */
 class RepeatedCallsTest {
 
     private static final int CALLS = 150;
@@ -56,7 +59,10 @@ class RepeatedCallsTest {
         }
     }
 
-    /** All nodes but the last have a replica. Every node calls the first IDs without a result, and repeats some that have one. */
+    /**
+     * All nodes but the last have a replica. Every node calls the first IDs without a result, and repeats some that
+     * have one.
+     */
     private static final class Clients implements Application {
         final Map<Integer, Set<Object>> results = new TreeMap<>();
         private final SeededRandom random;
@@ -73,8 +79,7 @@ class RepeatedCallsTest {
         public void started(Process process) {
             Services services = process.group().get(Services.class);
             if (!process.name().equals("e")) {
-                services.replicate(Counter.class, "counter", new PlainCounter())
-                        .using(algorithm);
+                services.replicate(Counter.class, "counter", new PlainCounter()).using(algorithm);
             }
             callLater(process, (ServiceInvoker) services);
         }

@@ -30,7 +30,10 @@ import org.consort.testkit.sim.Trace;
 import org.consort.testkit.sim.VirtualClock;
 import org.junit.jupiter.api.Test;
 
-/** Both sides of a partition write. Afterwards, each acknowledged write is served, or is in a rescue file that {@code consort log export} can read. */
+/**
+ * Both sides of a partition write. Afterwards, each acknowledged write is served, or is in a rescue file that
+ * {@code consort log export} can read.
+ */
 class RescueFileTest {
     private static final long HEALED_MILLIS = 1_000;
 

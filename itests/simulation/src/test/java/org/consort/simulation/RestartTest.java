@@ -167,7 +167,9 @@ class RestartTest {
                 .run();
     }
 
-    /** The entries that it has missed take longer than the suspicion timeout, and the announcements wait behind them. */
+    /**
+     * The entries that it has missed take longer than the suspicion timeout, and the announcements wait behind them.
+     */
     @ParameterizedTest
     @ValueSource(longs = {60_000, 150_000, 400_000})
     void a_node_catches_up_over_a_slow_link(long bytesPerSecond) {
@@ -229,7 +231,10 @@ class RestartTest {
         scenario.run();
     }
 
-    /** The load soon exceeds what the others keep, so nodes are killed while they send or receive a snapshot, and while the voters change. */
+    /**
+     * The load soon exceeds what the others keep, so nodes are killed while they send or receive a snapshot, and while
+     * the voters change.
+     */
     @FixedSeeds(40)
     void a_catch_up_may_be_interrupted_at_any_moment(Seeds.Chunk seeds) {
         seeds.forEach(RestartTest::interruptedCatchUp);

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A member that yields keeps the group's state until it has it again. So the state is not lost with the only member that has it meanwhile. */
+/**
+ * A member that yields keeps the group's state until it has it again. So the state is not lost with the only member
+ * that has it meanwhile.
+ */
 class RetainedStateTest {
 
     private static List<Long> moments(long fromMillis, long toMillis, long stepMillis) {
@@ -36,7 +39,10 @@ class RetainedStateTest {
         return new Fault.Kill(who, true, Fault.DiskFate.KEPT, restartMillis);
     }
 
-    /** Most members lose their power. Another one continues with the remaining copies, and crashes at any moment after that. */
+    /**
+     * Most members lose their power. Another one continues with the remaining copies, and crashes at any moment after
+     * that.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void the_member_that_continued_with_the_remaining_copies_crashes(boolean isRing) {

@@ -27,9 +27,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * With the default timeouts, a client on the majority side never waits for more than 400 ms while members are silent: not when the failure
- * begins, not when they are excluded, and not when they return. The normal build runs one case for each protocol and failure.
- * {@code -Dconsort.silent.rounds=6} runs all of them: each set of victims, with each duration and load.
+ * With the default timeouts, a client on the majority side never waits for more than 400 ms while members are silent:
+ * not when the failure begins, not when they are excluded, and not when they return. The normal build runs one case for
+ * each protocol and failure. {@code -Dconsort.silent.rounds=6} runs all of them: each set of victims, with each
+ * duration and load.
  */
 class SilentMemberTest {
 
@@ -45,7 +46,9 @@ class SilentMemberTest {
     private static final Map<String, String> PRODUCTION =
             Map.of("suspicion.timeout.ms", "2000", "heartbeat.ms", "200", "join.retry.ms", "200", "damping.ms", "1000");
 
-    /** A protocol, its settings, and the settings with which the load soon fills what is retained for a silent member. */
+    /**
+     * A protocol, its settings, and the settings with which the load soon fills what is retained for a silent member.
+     */
     enum Stack {
         QUORUM(new QuorumFactory(), Map.of(), Map.of("quorum.log.bytes", "65536")),
         DURABLE_QUORUM(new QuorumFactory(), Map.of("quorum.storage", "durable"), Map.of("quorum.log.bytes", "65536")),

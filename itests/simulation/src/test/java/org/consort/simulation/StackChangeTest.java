@@ -75,7 +75,9 @@ class StackChangeTest {
         }
     }
 
-    /** The second change names no transport. At some delays, it is requested before the migration and ordered after it. */
+    /**
+     * The second change names no transport. At some delays, it is requested before the migration and ordered after it.
+     */
     @Test
     void a_concurrent_change_of_the_protocol_does_not_undo_a_migration() {
         String target = TransportMigrationSchedules.OTHER;

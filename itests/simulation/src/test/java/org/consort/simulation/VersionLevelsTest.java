@@ -213,7 +213,10 @@ class VersionLevelsTest {
         return scenario.restartAll(0).submit("c", 0, "Done");
     }
 
-    /** Steps in virtual time, under load and with all of the simulator's checkers. With an odd seed, a restart replays the whole epoch. */
+    /**
+     * Steps in virtual time, under load and with all of the simulator's checkers. With an odd seed, a restart replays
+     * the whole epoch.
+     */
     private static final class Scenario implements Application {
 
         private record Step(long atMillis, Runnable action) {}

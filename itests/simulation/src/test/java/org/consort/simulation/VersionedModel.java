@@ -19,7 +19,10 @@ import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 
-/** One build of a model whose state is a hash. An entry is one byte: the first version that knows it. Each level also changes the hash function. */
+/**
+ * One build of a model whose state is a hash. An entry is one byte: the first version that knows it. Each level also
+ * changes the hash function.
+ */
 final class VersionedModel implements ModelFactory, Model {
 
     /** A planted bug. */

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Three members, of which a acknowledges two submissions. In the end, c continues on a new line with a state that has one or both. */
+/**
+ * Three members, of which a acknowledges two submissions. In the end, c continues on a new line with a state that has
+ * one or both.
+ */
 class AcknowledgedSurvivesTest {
 
     private static final MemberId A = new MemberId("a", 1);

@@ -125,7 +125,8 @@ public final class ConsortNode implements Node {
     /**
      * Checks new settings for a group as {@link #join} does, without joining.
      *
-     * @throws IllegalArgumentException if they are invalid, name a module that is not installed, or omit a model of the group
+     * @throws IllegalArgumentException if they are invalid, name a module that is not installed, or omit a model of the
+     *     group
      */
     public void validate(GroupSettings next, Group group) {
         Request request = request(next);
@@ -315,14 +316,20 @@ public final class ConsortNode implements Node {
                 Duration.ofNanos(context.settings().timing().leaveGraceNanos()));
     }
 
-    /** If this node has left the group because its log or backup has a model that is not installed, the name of that model. */
+    /**
+     * If this node has left the group because its log or backup has a model that is not installed, the name of that
+     * model.
+     */
     public static Optional<String> missingModel(Group group) {
         return group instanceof HostedGroup hosted && group.state() == Group.State.LEFT
                 ? hosted.models().missingModel()
                 : Optional.empty();
     }
 
-    /** Sets the action that runs on the group's thread when its {@link #models(Group) models} may have changed. It must not block. */
+    /**
+     * Sets the action that runs on the group's thread when its {@link #models(Group) models} may have changed. It must
+     * not block.
+     */
     public static void onModelsChanged(Group group, Runnable action) {
         if (group instanceof HostedGroup hosted) {
             hosted.models().onChange(action);
@@ -330,8 +337,8 @@ public final class ConsortNode implements Node {
     }
 
     /**
-     * A module that a group uses is about to be removed, and another version may follow. When the returned future completes with true, the
-     * group keeps nothing of the old version.
+     * A module that a group uses is about to be removed, and another version may follow. When the returned future
+     * completes with true, the group keeps nothing of the old version.
      *
      * @return true when the module may be removed; false if the node has to leave the group first
      */
@@ -344,7 +351,8 @@ public final class ConsortNode implements Node {
     /**
      * A module was added. It is new, or the group has been waiting for it since {@link #moduleRemoving}.
      *
-     * @return false if the group can't continue with it in place, so that the node has to leave the group and join it again
+     * @return false if the group can't continue with it in place, so that the node has to leave the group and join it
+     *     again
      */
     public static CompletableFuture<Boolean> moduleAdded(Group group, Object module) {
         return group instanceof HostedGroup hosted
@@ -367,7 +375,8 @@ public final class ConsortNode implements Node {
     }
 
     /**
-     * Whether the group's data may be lost if this node leaves now: it is in memory, and no other member in reach has it. May wait for the group's thread.
+     * Whether the group's data may be lost if this node leaves now: it is in memory, and no other member in reach has
+     * it. May wait for the group's thread.
      */
     public static boolean hasLastCopy(Group group) {
         return group instanceof HostedGroup hosted && hosted.hasLastCopy();
@@ -386,7 +395,8 @@ public final class ConsortNode implements Node {
 
     /**
      * Leaves a group because the code that runs it is about to be restarted. The state of a group in memory goes to
-     * {@link Environment#suspendedGroups}. The next node that joins the group from there continues as if this one had only rejoined.
+     * {@link Environment#suspendedGroups}. The next node that joins the group from there continues as if this one had
+     * only rejoined.
      *
      * @return completes when the node has left, and the state is there
      */

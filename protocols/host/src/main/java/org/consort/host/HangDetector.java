@@ -14,7 +14,10 @@ import org.consort.spi.protocol.ProtocolFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The watchdog of one member: reports a protocol that blocks the group's thread, and then gives up that thread. One thread checks, and any may read. */
+/**
+ * The watchdog of one member: reports a protocol that blocks the group's thread, and then gives up that thread. One
+ * thread checks, and any may read.
+ */
 final class HangDetector {
 
     private static final Logger LOG = LoggerFactory.getLogger(HangDetector.class);

@@ -123,7 +123,8 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         try {
             this.models = GroupModels.of(
                     groupContext.modules().takeAbstractions(),
-                    new Settings("group " + name(), groupContext.requestedSettings().settings()),
+                    new Settings(
+                            "group " + name(), groupContext.requestedSettings().settings()),
                     this);
             retained.resume();
         } catch (RuntimeException e) {
@@ -136,7 +137,8 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     /** Starts the first member. */
     void begin() {
         rescue.list();
-        groupContext.modules()
+        groupContext
+                .modules()
                 .protocol(groupContext.requestedSettings().protocol())
                 .ifPresent(factory -> JvmWarmup.start(factory, groupContext.environment()));
         if (JoinReminder.isNeeded()) {
@@ -182,7 +184,10 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
                     groupContext.channelRequest(self()),
                     new CrossThreadHandler(new MemberChannelHandler(groupContext, this, own, learned)));
         } catch (RuntimeException e) {
-            if (!groupContext.modules().openTransports(SecurityLevel.security(on)).containsKey(on)) {
+            if (!groupContext
+                    .modules()
+                    .openTransports(SecurityLevel.security(on))
+                    .containsKey(on)) {
                 status.setTransport(groupContext.path());
             }
             // Most often, the channel of the previous incarnation is not quite closed yet.
@@ -244,7 +249,9 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     private void rejoin(String why, List<String> learned, long waitNanos) {
         groupContext.counters().add(Count.REJOINS);
         status.reincarnate(nextIdentity(
-                self().name(), Math.max(groupContext.notes().latestIncarnation(), self().incarnation()), groupContext.environment()));
+                self().name(),
+                Math.max(groupContext.notes().latestIncarnation(), self().incarnation()),
+                groupContext.environment()));
         String when = waitNanos == 0 ? "" : " in " + waitNanos / 1_000_000 + " ms, because this keeps happening";
         status.state(State.JOINING, why + "; rejoining as " + self() + when);
         groupContext.environment().after(waitNanos, () -> openMember(learned));
@@ -283,7 +290,8 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
             groupContext.disk().close();
             filesClosed.complete(null);
         });
-        groupContext.executors()
+        groupContext
+                .executors()
                 .storage()
                 .execute(() -> callbacks().execute(() -> {
                     status.joined()
@@ -620,7 +628,9 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
             of.context().execute(() -> how.accept(of));
         }
         // The transport may have been removed together with the thread that would leave gracefully.
-        groupContext.environment().after(stopLimitNanos(), () -> abandon("left without a response from the group's thread"));
+        groupContext
+                .environment()
+                .after(stopLimitNanos(), () -> abandon("left without a response from the group's thread"));
         return left.copy();
     }
 }

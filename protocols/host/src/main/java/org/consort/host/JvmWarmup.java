@@ -85,14 +85,20 @@ final class JvmWarmup {
         }
     }
 
-    /** Warms up a protocol on another thread, once in each JVM. More runs would keep the JIT compiler from the code that the application needs. */
+    /**
+     * Warms up a protocol on another thread, once in each JVM. More runs would keep the JIT compiler from the code that
+     * the application needs.
+     */
     static void start(ProtocolFactory factory, Environment environment) {
         if (!STARTED.get(InstalledProtocol.unwrap(factory).getClass()).getAndSet(true)) {
             environment.runWhenIdle(0, () -> tryRun(factory));
         }
     }
 
-    /** Warms up the other installed protocols, to which a group may change, when the application has had a second to start. */
+    /**
+     * Warms up the other installed protocols, to which a group may change, when the application has had a second to
+     * start.
+     */
     static void startAll(GroupModules modules, Environment environment) {
         environment.runWhenIdle(
                 1_000,

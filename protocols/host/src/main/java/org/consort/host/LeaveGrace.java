@@ -15,7 +15,10 @@ import org.consort.host.base.runtime.Environment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The first phase of a graceful leave, in which the application ends its work. See {@link org.consort.Group#delayLeave}. Thread-safe. */
+/**
+ * The first phase of a graceful leave, in which the application ends its work. See
+ * {@link org.consort.Group#delayLeave}. Thread-safe.
+ */
 public final class LeaveGrace {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaveGrace.class);

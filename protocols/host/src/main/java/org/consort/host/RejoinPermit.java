@@ -12,8 +12,8 @@ import org.consort.Outcome;
 import org.consort.View;
 
 /**
- * Lets one member at a time leave in order to rejoin. If all were reconfigured at once, the group would otherwise stop serving.
- * Every member grants the permit, so it outlasts the death of any. It ends when its holder is out of the view.
+ * Lets one member at a time leave in order to rejoin. If all were reconfigured at once, the group would otherwise stop
+ * serving. Every member grants the permit, so it outlasts the death of any. It ends when its holder is out of the view.
  */
 public final class RejoinPermit {
 

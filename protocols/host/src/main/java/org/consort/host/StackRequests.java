@@ -15,8 +15,8 @@ import org.consort.host.member.LocalMember;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of the stack, the voters and the version levels that users of this node have requested and that have no outcome yet. Each gets one, whichever incarnation it was
- * requested in. Any thread.
+ * The changes of the stack, the voters and the version levels that users of this node have requested and that have no
+ * outcome yet. Each gets one, whichever incarnation it was requested in. Any thread.
  */
 final class StackRequests {
 

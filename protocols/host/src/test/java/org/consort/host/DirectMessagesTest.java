@@ -118,10 +118,7 @@ class DirectMessagesTest {
         other.registerReceiver(receiver);
         first.close();
         receiveAt("b", message -> seen.add("default"));
-        cluster.group("a")
-                .subject("other")
-                .to(cluster.group("b").self())
-                .send(bytes(""));
+        cluster.group("a").subject("other").to(cluster.group("b").self()).send(bytes(""));
         assertTrue(await(fromAToB().send(bytes(""))).isDone());
         assertEquals(List.of("other", "default"), seen);
         assertThrows(IllegalArgumentException.class, () -> cluster.group("a").subject("a b"));

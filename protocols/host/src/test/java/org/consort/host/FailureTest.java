@@ -389,7 +389,10 @@ class FailureTest {
         cluster.awaitTogether("a", "b", "c");
     }
 
-    /** Found with a router that dropped large packets between two members. The third did not suspect either of them, and let the excluded one in again at once. */
+    /**
+     * Found with a router that dropped large packets between two members. The third did not suspect either of them, and
+     * let the excluded one in again at once.
+     */
     @Test
     void a_member_that_drops_out_again_has_to_wait_although_not_everybody_suspected_it() {
         TestCluster cluster = new TestCluster("a", "b", "c");

@@ -34,7 +34,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A group stays the same group, with everything that it has ordered, whoever founded it and whoever comes back. */
 class GroupIdentityTest {
 
-    /** The members that die first are seeds, and the last one is none: nobody finds it, so it has to find those that restart. */
+    /**
+     * The members that die first are seeds, and the last one is none: nobody finds it, so it has to find those that
+     * restart.
+     */
     @ParameterizedTest
     @CsvSource({"1, 2", "1, 3", "2, 3"})
     void a_first_seed_that_restarts_joins_the_members_that_went_on(int seeds, int nodes) {
@@ -122,7 +125,10 @@ class GroupIdentityTest {
         cluster.startAll("a");
     }
 
-    /** It writes as soon as it can, so a second group would stay. Twelve minutes later, the members no longer look for it as a former member. */
+    /**
+     * It writes as soon as it can, so a second group would stay. Twelve minutes later, the members no longer look for
+     * it as a former member.
+     */
     @ParameterizedTest
     @CsvSource({"true, 0", "false, 0", "true, 5170", "false, 5170", "false, 725000"})
     void the_only_seed_founds_no_second_group_when_it_restarts_without_files(boolean leaves, long downMillis) {
@@ -259,7 +265,10 @@ class GroupIdentityTest {
         assertEquals(List.of("before"), cluster.history("a").entries);
     }
 
-    /** An old process may still be ending, or a backup may run. Without its last view, the node would found another group. */
+    /**
+     * An old process may still be ending, or a backup may run. Without its last view, the node would found another
+     * group.
+     */
     @Test
     void a_node_whose_directory_is_in_use_waits() throws IOException {
         TestCluster cluster = new TestCluster("a");
@@ -417,7 +426,10 @@ class GroupIdentityTest {
         }
     }
 
-    /** Somebody starts a copy of a node's home while the node runs. Its files say how the node ended, which has not ended. */
+    /**
+     * Somebody starts a copy of a node's home while the node runs. Its files say how the node ended, which has not
+     * ended.
+     */
     @Test
     void a_copy_of_a_running_node_is_refused() throws IOException {
         TestCluster cluster = new TestCluster("a", "b", "c");

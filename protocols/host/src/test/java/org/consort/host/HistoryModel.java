@@ -28,8 +28,8 @@ import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.protocol.Tally;
 
 /**
- * A state machine for tests: remembers every entry as text. An entry "vote" makes every member answer with its name, "eject c" makes them eject c,
- * and no joiner has room for "too much".
+ * A state machine for tests: remembers every entry as text. An entry "vote" makes every member answer with its name,
+ * "eject c" makes them eject c, and no joiner has room for "too much".
  */
 final class HistoryModel implements StateMachine {
 

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node that still has its state receives only the entries that it has missed, unless that state can't be continued. */
+/**
+ * A node that still has its state receives only the entries that it has missed, unless that state can't be continued.
+ */
 class IncrementalRejoinTest {
 
     private final TestCluster cluster = new TestCluster("a", "b", "c");

@@ -226,7 +226,11 @@ class MemoryBudgetTest {
     void a_backup_whose_reader_stops_fails_only_if_writes_need_its_memory() {
         cluster.startAll("a");
         for (boolean isFull : List.of(false, true)) {
-            ((HostedGroup) cluster.group("a")).context().memory().model(0, false).reportSnapshot(isFull ? 1L << 40 : 0);
+            ((HostedGroup) cluster.group("a"))
+                    .context()
+                    .memory()
+                    .model(0, false)
+                    .reportSnapshot(isFull ? 1L << 40 : 0);
             var backup = cluster.group("a").backup(new ByteArrayOutputStream() {
                 @Override
                 public void flush() {

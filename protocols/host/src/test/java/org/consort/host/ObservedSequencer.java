@@ -8,7 +8,10 @@ import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
 
-/** Runs a test's code before it creates a sequencer. The test kit depends on the host, so its {@code InterceptedProtocol} is not available here. */
+/**
+ * Runs a test's code before it creates a sequencer. The test kit depends on the host, so its
+ * {@code InterceptedProtocol} is not available here.
+ */
 record ObservedSequencer(String type, BiConsumer<MemberId, ProtocolContext> beforeCreate) implements ProtocolFactory {
 
     @Override

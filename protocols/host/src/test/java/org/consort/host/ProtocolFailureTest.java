@@ -93,13 +93,11 @@ class ProtocolFailureTest {
         fails = (node, method) -> calls[0]-- <= 0;
         for (int i = 0; calls[0] >= 0; i++) {
             String text = at + "/" + i;
-            cluster.history("abc".substring(i % 3, i % 3 + 1))
-                    .add(text)
-                    .thenAccept(outcome -> {
-                        if (outcome instanceof Outcome.Done) {
-                            acknowledged.add(text);
-                        }
-                    });
+            cluster.history("abc".substring(i % 3, i % 3 + 1)).add(text).thenAccept(outcome -> {
+                if (outcome instanceof Outcome.Done) {
+                    acknowledged.add(text);
+                }
+            });
             cluster.network.run(1);
         }
         cluster.network.await(

@@ -37,7 +37,10 @@ class RemainingCopiesTest {
                 ((HostedGroup) cluster.group("a")).local().orElseThrow());
     }
 
-    /** A node may have asked, joined a member that is out of reach, and be the only one with its state now. Its request was on the way for long. */
+    /**
+     * A node may have asked, joined a member that is out of reach, and be the only one with its state now. Its request
+     * was on the way for long.
+     */
     @Test
     void only_requests_count_that_were_sent_after_all_others_had_asked() {
         ask("b", 1, 0, ALL);

@@ -19,7 +19,10 @@ import org.consort.host.base.wire.CrashReport;
 import org.consort.internal.FileTrees;
 import org.junit.jupiter.api.Test;
 
-/** A node that was left out keeps the group's state until it has received it again, and nothing that only one side had is lost. */
+/**
+ * A node that was left out keeps the group's state until it has received it again, and nothing that only one side had
+ * is lost.
+ */
 class RetainedStateTest {
 
     /** The other machine never returns. An operator decides. */
@@ -66,7 +69,10 @@ class RetainedStateTest {
         }
     }
 
-    /** An operator forces the oldest copy to continue, and it has more entries in the end than the state that another node had retained. */
+    /**
+     * An operator forces the oldest copy to continue, and it has more entries in the end than the state that another
+     * node had retained.
+     */
     @Test
     void retained_state_that_the_forced_group_lacks_goes_to_a_file() throws IOException {
         TestCluster cluster = withStateRetainedAtC();
@@ -133,7 +139,10 @@ class RetainedStateTest {
         }
     }
 
-    /** The node continued with what it had retained. All of that may be missing elsewhere, not only what it has ordered since. */
+    /**
+     * The node continued with what it had retained. All of that may be missing elsewhere, not only what it has ordered
+     * since.
+     */
     @Test
     void a_member_that_continued_with_retained_state_saves_all_of_it_when_it_yields() throws IOException {
         TestCluster cluster = withStateRetainedAtC();
@@ -148,7 +157,10 @@ class RetainedStateTest {
         assertSaves(cluster, files, "kept", "later");
     }
 
-    /** It has only what was ordered since it joined as entries. If it has to yield to a side that was forced, that lacks more than those. */
+    /**
+     * It has only what was ordered since it joined as entries. If it has to yield to a side that was forced, that lacks
+     * more than those.
+     */
     @Test
     void a_member_that_joined_after_a_split_saves_the_whole_state_when_it_yields() throws IOException {
         TestCluster cluster = new TestCluster("a", "b", "c", "d");

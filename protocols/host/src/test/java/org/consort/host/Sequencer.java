@@ -27,8 +27,8 @@ import org.consort.spi.transport.Channel.Offer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The smallest protocol that the host's tests need: the oldest member that nobody suspects numbers everything. It is not uniform: it
- * delivers at once. When the sequencer changes, the new one first gathers what the others have.
+ * The smallest protocol that the host's tests need: the oldest member that nobody suspects numbers everything. It is
+ * not uniform: it delivers at once. When the sequencer changes, the new one first gathers what the others have.
  */
 public final class Sequencer implements Protocol {
 

@@ -29,7 +29,10 @@ final class TestCluster {
     /** The protocols of nodes that are started from now on. */
     List<ProtocolFactory> protocols = List.of(new Sequencer.Factory());
 
-    /** The transports of nodes that are started from now on; the address of one is {@code TYPE-NAME}, that of the first {@code at-NAME}. */
+    /**
+     * The transports of nodes that are started from now on; the address of one is {@code TYPE-NAME}, that of the first
+     * {@code at-NAME}.
+     */
     List<String> transports = List.of("test");
 
     /** Further models of nodes that are started from now on. */

@@ -26,7 +26,10 @@ import org.consort.host.base.runtime.Environment.TaskExecutor;
 import org.consort.host.base.runtime.JvmDisk;
 import org.consort.spi.MemoryShare;
 
-/** A simulated network for tests: one queue of events, virtual time, links that can be cut. Everything runs on the caller's thread. */
+/**
+ * A simulated network for tests: one queue of events, virtual time, links that can be cut. Everything runs on the
+ * caller's thread.
+ */
 final class TestNetwork {
 
     static final long MILLI = 1_000_000L;
@@ -283,7 +286,9 @@ final class TestNetwork {
 
     private final Map<Path, JvmDisk> disks = new TreeMap<>();
     private final Set<String> held = new HashSet<>();
-    /** Nodes that restore a snapshot while it arrives. Their transfer executor has to be held: it would wait forever. */
+    /**
+     * Nodes that restore a snapshot while it arrives. Their transfer executor has to be held: it would wait forever.
+     */
     final Set<String> streaming = new HashSet<>();
 
     private final Map<String, java.util.ArrayDeque<Runnable>> waiting = new TreeMap<>();

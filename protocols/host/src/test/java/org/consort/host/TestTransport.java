@@ -19,7 +19,10 @@ import org.consort.spi.transport.GroupThread;
 import org.consort.spi.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
-/** One node's transport over a {@link TestNetwork}: small, deterministic, and true to the contract where the host's tests need it. */
+/**
+ * One node's transport over a {@link TestNetwork}: small, deterministic, and true to the contract where the host's
+ * tests need it.
+ */
 final class TestTransport implements Transport {
 
     /** How many frames this node has offered. */

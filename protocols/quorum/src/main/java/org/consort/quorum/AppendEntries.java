@@ -35,7 +35,9 @@ record AppendEntries(
         long[] terms,
         EntryContent[] contents) {
 
-    /** Heartbeats queue behind a frame, and its entries are acknowledged together. So a longer one has only one block. */
+    /**
+     * Heartbeats queue behind a frame, and its entries are acknowledged together. So a longer one has only one block.
+     */
     static final int FRAME_BYTES = 8 << 10;
 
     private static final long UNANSWERED_LIMIT_NANOS = 3_600_000_000_000L;

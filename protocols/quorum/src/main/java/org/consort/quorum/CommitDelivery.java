@@ -61,7 +61,10 @@ final class CommitDelivery {
         return isFounding;
     }
 
-    /** Continues at the base of the log after a gap. Nothing is delivered any more, but this member still stores entries and votes. */
+    /**
+     * Continues at the base of the log after a gap. Nothing is delivered any more, but this member still stores entries
+     * and votes.
+     */
     void becomeWitness() {
         isWitness = true;
         begin(log.base());

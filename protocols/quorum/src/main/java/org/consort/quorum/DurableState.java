@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class DurableState {
 
-    /** How long the commit position waits for other records. On disk, it keeps the entries from being overwritten if other disks lose them. */
+    /**
+     * How long the commit position waits for other records. On disk, it keeps the entries from being overwritten if
+     * other disks lose them.
+     */
     private static final long COMMIT_DELAY_NANOS = 100_000_000L;
 
     /** The state that is stable once a sync completes. */
@@ -69,12 +72,17 @@ final class DurableState {
         return !durable || stableTermChanges == termChanges;
     }
 
-    /** False until the first checkpoint is stable. Until then, this member neither votes nor leads, and commits nothing. */
+    /**
+     * False until the first checkpoint is stable. Until then, this member neither votes nor leads, and commits nothing.
+     */
     boolean isBegun() {
         return !durable || stable >= 0;
     }
 
-    /** How many bytes wait for the disk. That is not known before the first snapshot; until then, the host slows down the writes if the log gets long. */
+    /**
+     * How many bytes wait for the disk. That is not known before the first snapshot; until then, the host slows down
+     * the writes if the log gets long.
+     */
     long waitingBytes() {
         return isBegun() ? bytes - stableBytes : 0;
     }

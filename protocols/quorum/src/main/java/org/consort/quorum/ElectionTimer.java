@@ -8,8 +8,9 @@ import org.consort.spi.protocol.Block;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures for how long the leader has been silent, and knows how long is too long. Pauses of this member do not count as silence. The timeout
- * is the host's response timeout, or more on a slow link, where heartbeats queue behind large frames.
+ * Measures for how long the leader has been silent, and knows how long is too long. Pauses of this member do not count
+ * as silence. The timeout is the host's response timeout, or more on a slow link, where heartbeats queue behind large
+ * frames.
  */
 final class ElectionTimer {
 
@@ -62,8 +63,8 @@ final class ElectionTimer {
     }
 
     /**
-     * A frame has arrived from the leader. A leader that gets no answers is as useless as a silent one, so it counts as silent for as long as it
-     * has waited for them.
+     * A frame has arrived from the leader. A leader that gets no answers is as useless as a silent one, so it counts as
+     * silent for as long as it has waited for them.
      *
      * @return true if the timer runs, false if the leader has waited for too long
      */
@@ -85,8 +86,8 @@ final class ElectionTimer {
     }
 
     /**
-     * Learns how long a block takes on the link, from a frame of a present or former leader. A pause of the leader delays the sending as well,
-     * so it is not mistaken for a slow link. Neither is a single late frame.
+     * Learns how long a block takes on the link, from a frame of a present or former leader. A pause of the leader
+     * delays the sending as well, so it is not mistaken for a slow link. Neither is a single late frame.
      */
     void arrived(MemberId from, long sentNanos, int bytes, long nowNanos) {
         Arrival last = arrivals.get(from);
@@ -108,7 +109,10 @@ final class ElectionTimer {
         last.arrivedNanos = nowNanos;
     }
 
-    /** True if the leader was heard recently. Other members may have heard it a little earlier, so this ends before the timeout does. */
+    /**
+     * True if the leader was heard recently. Other members may have heard it a little earlier, so this ends before the
+     * timeout does.
+     */
     boolean hasRecentLeaderContact(long nowNanos) {
         discountOwnPause(nowNanos);
         return running && nowNanos - lastContactNanos < timeoutNanos() * 2 / 3;

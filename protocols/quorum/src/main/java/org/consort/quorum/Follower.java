@@ -75,7 +75,8 @@ final class Follower {
     }
 
     /**
-     * Handles entries from the leader of the current term. If its log differs from one that is committed here, a disk has lost entries. This member then neither follows nor elects that log.
+     * Handles entries from the leader of the current term. If its log differs from one that is committed here, a disk
+     * has lost entries. This member then neither follows nor elects that log.
      */
     void appendEntries(MemberId leader, AppendEntries frame) {
         leaderIsStuck = frame.stuck();
@@ -92,8 +93,9 @@ final class Follower {
     }
 
     /**
-     * The last committed position that this member may acknowledge. Nothing is stable before the first snapshot, which can take longer than the leader
-     * can keep entries. Until then, it acknowledges what others have committed, so that more entries follow. That never commits anything.
+     * The last committed position that this member may acknowledge. Nothing is stable before the first snapshot, which
+     * can take longer than the leader can keep entries. Until then, it acknowledges what others have committed, so that
+     * more entries follow. That never commits anything.
      */
     long held() {
         DurableState durable = context.durable();
@@ -112,7 +114,8 @@ final class Follower {
     }
 
     /**
-     * Replaces the log with the leader's base, as InstallSnapshot does (§5.1), but without the state. Returns false if the log already reaches that base.
+     * Replaces the log with the leader's base, as InstallSnapshot does (§5.1), but without the state. Returns false if
+     * the log already reaches that base.
      */
     boolean skipTo(LogBase base, SequenceNumbers numbers) {
         if (base.view().number() < delivery.view().number() || log.reaches(base.position(), base.term())) {

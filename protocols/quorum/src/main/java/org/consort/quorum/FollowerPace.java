@@ -3,11 +3,12 @@ package org.consort.quorum;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a healthy follower from being starved. A commit needs only the fastest followers. If the leader's link is full, they take their share of it,
- * and another one falls behind for good, with its reads and its locks. So while a follower is behind, the others get new entries at three quarters of
- * its pace.
+ * Keeps a healthy follower from being starved. A commit needs only the fastest followers. If the leader's link is full,
+ * they take their share of it, and another one falls behind for good, with its reads and its locks. So while a follower
+ * is behind, the others get new entries at three quarters of its pace.
  *
- * <p>That would not help a follower whose own link, disk or process is slow. It is recognized by a pace below a quarter of the group's.
+ * <p>That would not help a follower whose own link, disk or process is slow. It is recognized by a pace below a quarter
+ * of the group's.
  */
 final class FollowerPace {
 

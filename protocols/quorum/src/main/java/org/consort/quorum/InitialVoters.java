@@ -7,8 +7,8 @@ import org.consort.spi.protocol.VoterSet;
 import org.consort.spi.protocol.VoterSet.Stage;
 
 /**
- * Decides who gets a vote in a new durable group without an operator: the configured members under a static policy, and otherwise the first three
- * nodes.
+ * Decides who gets a vote in a new durable group without an operator: the configured members under a static policy, and
+ * otherwise the first three nodes.
  */
 final class InitialVoters {
 

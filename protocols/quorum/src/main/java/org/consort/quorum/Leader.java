@@ -37,7 +37,10 @@ final class Leader implements VotePredicate {
     /** How many entries had to be sent again in this term. */
     long resent;
 
-    /** Starts the term with an empty entry. Entries of earlier terms can be committed only together with it (§3.6.2, §6.4). */
+    /**
+     * Starts the term with an empty entry. Entries of earlier terms can be committed only together with it (§3.6.2,
+     * §6.4).
+     */
     Leader(RaftContext context, PendingBlocks pending, CommitDelivery delivery, ElectionTimer timer, long nowNanos) {
         this.context = context;
         this.log = context.log();
@@ -88,7 +91,9 @@ final class Leader implements VotePredicate {
         return closed;
     }
 
-    /** Appends this member's own blocks, but not after a view without this member, which it may still have to commit. */
+    /**
+     * Appends this member's own blocks, but not after a view without this member, which it may still have to commit.
+     */
     boolean appendOwn() {
         return !closed && log.view().contains(context.self()) && pending.append(delivery, term);
     }
@@ -150,8 +155,8 @@ final class Leader implements VotePredicate {
 
     /**
      * A member lacks entries from before this leader joined. An older member may have them, and takes over the
-     * leadership. If none has, the other one joins again.
-     * It first becomes a witness, because its removal may need its own vote. A node with a log on disk fetches a snapshot instead.
+     * leadership. If none has, the other one joins again. It first becomes a witness, because its removal may need its
+     * own vote. A node with a log on disk fetches a snapshot instead.
      */
     private void handleLogGap(MemberId to, String what) {
         if (context.durable().isDurable()) {
@@ -271,7 +276,10 @@ final class Leader implements VotePredicate {
                 && !(other.refuses() && context.durable().isDurable());
     }
 
-    /** The last position at which a member's log matches; -1 if that is not known, or if it {@linkplain Progress#hasLog has none} yet. */
+    /**
+     * The last position at which a member's log matches; -1 if that is not known, or if it {@linkplain Progress#hasLog
+     * has none} yet.
+     */
     long matched(int seat) {
         Progress other = targets.find(seat);
         return other == null || !other.hasLog ? -1 : other.matched();
@@ -283,7 +291,10 @@ final class Leader implements VotePredicate {
         return other != null && other.matched() >= first && !other.refuses();
     }
 
-    /** The last position that may have been delivered anywhere: a member that was sent an entry can know that it is committed before this one does. */
+    /**
+     * The last position that may have been delivered anywhere: a member that was sent an entry can know that it is
+     * committed before this one does.
+     */
     long readable() {
         return context.durable().isDurable() ? Math.max(first, delivery.committed()) : window.released();
     }
@@ -346,7 +357,10 @@ final class Leader implements VotePredicate {
         return idleBeats >= IDLE_BEATS && isSettled();
     }
 
-    /** True if all members have the whole log and have answered the last heartbeat, and no step of this leader waits for a timeout. */
+    /**
+     * True if all members have the whole log and have answered the last heartbeat, and no step of this leader waits for
+     * a timeout.
+     */
     private boolean isSettled() {
         for (Progress other : targets) {
             if (other.round() < round

@@ -194,9 +194,9 @@ final class LeaderElection {
     }
 
     /**
-     * Members lose their leader at about the same time. If all of them became candidates, the vote would be split. So a member lets a better
-     * candidate go first, but only once: that one may be unable to win. It asks a worse candidate again, which may have heard the leader
-     * a moment ago.
+     * Members lose their leader at about the same time. If all of them became candidates, the vote would be split. So a
+     * member lets a better candidate go first, but only once: that one may be unable to win. It asks a worse candidate
+     * again, which may have heard the leader a moment ago.
      */
     private void breakTie(MemberId from, VoteRequest request, boolean grants, long nowNanos) {
         boolean isAhead = !request.isUpToDate(log.last(), log.lastTerm());
@@ -257,7 +257,9 @@ final class LeaderElection {
      */
     record VoteRequest(long term, boolean isPreVote, long last, long lastTerm, boolean leaderIsDead) {
 
-        /** True if the sender's log contains everything that a member whose log ends here can have committed (§3.6.1). */
+        /**
+         * True if the sender's log contains everything that a member whose log ends here can have committed (§3.6.1).
+         */
         boolean isUpToDate(long otherLast, long otherLastTerm) {
             return lastTerm > otherLastTerm || lastTerm == otherLastTerm && last >= otherLast;
         }
@@ -325,8 +327,8 @@ final class LeaderElection {
     }
 
     /**
-     * If the last view admits a joiner and is committed, the joiner may have voted with the dead half. A majority of either configuration has a member in
-     * common with all quorums of both.
+     * If the last view admits a joiner and is committed, the joiner may have voted with the dead half. A majority of
+     * either configuration has a member in common with all quorums of both.
      */
     private boolean isQuorum(Votes granted) {
         return log.isAdmitting()
@@ -335,7 +337,10 @@ final class LeaderElection {
                 : context.quorum().of(log.config(), granted);
     }
 
-    /** A vote is sent when it is on disk. It counts however late that is, even if the candidate has begun another pre-vote. */
+    /**
+     * A vote is sent when it is on disk. It counts however late that is, even if the candidate has begun another
+     * pre-vote.
+     */
     private void count(Votes granted, long nowNanos) {
         if (granted == votes && candidateTerm == term.number() && isQuorum(votes)) {
             candidateTerm = -1;

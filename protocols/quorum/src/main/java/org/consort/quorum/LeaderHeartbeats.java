@@ -1,12 +1,16 @@
 package org.consort.quorum;
 
 /**
- * The heartbeats of one leader, and who has answered them. Time is counted in heartbeats, so a pause of the leader is not mistaken for silence of
- * the others. As a predicate, it has the voters that were heard since the oldest heartbeat that no quorum has answered.
+ * The heartbeats of one leader, and who has answered them. Time is counted in heartbeats, so a pause of the leader is
+ * not mistaken for silence of the others. As a predicate, it has the voters that were heard since the oldest heartbeat
+ * that no quorum has answered.
  */
 final class LeaderHeartbeats implements VotePredicate {
 
-    /** A leader steps down after this many response timeouts at the earliest. Members that can elect another one do so sooner. */
+    /**
+     * A leader steps down after this many response timeouts at the earliest. Members that can elect another one do so
+     * sooner.
+     */
     private static final int STEP_DOWN_FACTOR = 3;
 
     private final RaftContext context;
@@ -50,7 +54,10 @@ final class LeaderHeartbeats implements VotePredicate {
         other.recordContact(count, true);
     }
 
-    /** On a slow link, a member's answers queue behind its blocks. So blocks count as well when the leader checks its quorum. */
+    /**
+     * On a slow link, a member's answers queue behind its blocks. So blocks count as well when the leader checks its
+     * quorum.
+     */
     void submitted(Progress other) {
         other.recordContact(count, false);
     }
@@ -72,7 +79,9 @@ final class LeaderHeartbeats implements VotePredicate {
         everAnswered = true;
     }
 
-    /** For how long no quorum has answered. It is 0 before the first answer, which takes a round trip of unknown length. */
+    /**
+     * For how long no quorum has answered. It is 0 before the first answer, which takes a round trip of unknown length.
+     */
     long unansweredNanos(long nowNanos) {
         return isAnswered() || !everAnswered
                 ? 0

@@ -10,8 +10,9 @@ import org.consort.spi.protocol.VoterSet;
 import org.consort.spi.protocol.VoterSet.Stage;
 
 /**
- * Changes the members and voters of the group, at the leader: one step at a time, each a log entry. In memory, every voter
- * is a member: it loses its vote before it is removed. On disk, the voters are fixed, and members come and go without changing them.
+ * Changes the members and voters of the group, at the leader: one step at a time, each a log entry. In memory, every
+ * voter is a member: it loses its vote before it is removed. On disk, the voters are fixed, and members come and go
+ * without changing them.
  */
 final class MembershipChange {
 
@@ -29,7 +30,10 @@ final class MembershipChange {
     private long settledStatus = -1;
     private String obstacle = "";
 
-    /** The position of an empty entry that shows whose disks work, for a request that is repeated by {@link #probeUntilNanos}. */
+    /**
+     * The position of an empty entry that shows whose disks work, for a request that is repeated by
+     * {@link #probeUntilNanos}.
+     */
     private long probeAt;
 
     private long probeUntilNanos = Long.MIN_VALUE;
@@ -105,7 +109,10 @@ final class MembershipChange {
         return context.quorum().of(config, new AvailableVoters(config, delivery));
     }
 
-    /** Takes the next step with fixed voters. Returns true if a later step may be due although no member's status has changed. */
+    /**
+     * Takes the next step with fixed voters. Returns true if a later step may be due although no member's status has
+     * changed.
+     */
     private boolean stepFixed(long nowNanos) {
         VoterConfiguration stored = log.storedConfig();
         List<VoterId> voters = stored.settled().disks().ids();
@@ -139,8 +146,8 @@ final class MembershipChange {
     }
 
     /**
-     * True if the log is on disk, and a committed entry may have ended the epoch. The members at that entry are in the next epoch, and need the
-     * rest of this log to begin it.
+     * True if the log is on disk, and a committed entry may have ended the epoch. The members at that entry are in the
+     * next epoch, and need the rest of this log to begin it.
      */
     private boolean mayHaveEnded() {
         return context.durable().isDurable()
@@ -169,8 +176,9 @@ final class MembershipChange {
     }
 
     /**
-     * The configuration after a joint one. Members that lose their votes leave the view in the same step. If one of them is heard again, all keep their
-     * votes: it would otherwise stay without one, and the group would depend on fewer members than it has.
+     * The configuration after a joint one. Members that lose their votes leave the view in the same step. If one of
+     * them is heard again, all keep their votes: it would otherwise stay without one, and the group would depend on
+     * fewer members than it has.
      */
     private VoterConfiguration settled(VoterConfiguration joint) {
         for (Member member : log.view().members()) {
@@ -253,7 +261,10 @@ final class MembershipChange {
         return true;
     }
 
-    /** A leader that has restarted enters the view together with its followers, so that a group that was down continues with a quorum of new members. */
+    /**
+     * A leader that has restarted enters the view together with its followers, so that a group that was down continues
+     * with a quorum of new members.
+     */
     private boolean admitsFollowers(long nowNanos) {
         if (status.joiners(List.of(), nowNanos).stream().noneMatch(this::isSelf)) {
             return false;
@@ -298,8 +309,8 @@ final class MembershipChange {
     }
 
     /**
-     * With a log in memory, members join one at a time, since each gets its vote with its view: a majority before and one after have a member in common
-     * (§4.1).
+     * With a log in memory, members join one at a time, since each gets its vote with its view: a majority before and
+     * one after have a member in common (§4.1).
      */
     private boolean mayAdd(Member joiner, List<Member> members, int stay) {
         if (context.durable().isDurable()) {
@@ -328,9 +339,7 @@ final class MembershipChange {
         return member.id().equals(context.self());
     }
 
-    /**
-     * True if a member's log has begun. It may lack the newest entries: under a constant load, it always does.
-     */
+    /** True if a member's log has begun. It may lack the newest entries: under a constant load, it always does. */
     private boolean hasBegun(Member member) {
         return isSelf(member) || leader.matched(context.binding().of(member).seat()) >= log.viewAt();
     }

@@ -34,7 +34,10 @@ final class MessageKind {
     /** From the leader: this was committed, and I am still the leader. */
     static final int READABLE = 15;
 
-    /** From the leader: nobody has the entries that you lack, so continue after them: as a witness, or with a snapshot if the log is on disk. */
+    /**
+     * From the leader: nobody has the entries that you lack, so continue after them: as a witness, or with a snapshot
+     * if the log is on disk.
+     */
     static final int SKIP = 16;
 
     /** To all, or to the leader: a member needs the leader of this quiescent group. */

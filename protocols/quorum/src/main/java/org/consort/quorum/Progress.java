@@ -7,7 +7,10 @@ final class Progress {
 
     private static final int REFUSALS_LIMIT = 2;
 
-    /** False while its first snapshot is not known to be on disk. It may then follow the log, but can't vote, lead or commit. */
+    /**
+     * False while its first snapshot is not known to be on disk. It may then follow the log, but can't vote, lead or
+     * commit.
+     */
     boolean hasLog;
 
     final FollowerPace pace = new FollowerPace();
@@ -153,8 +156,8 @@ final class Progress {
     }
 
     /**
-     * True if a frame with this many bytes of entries may take another one. An empty frame may, if {@link #shouldSend} has
-     * entries to send.
+     * True if a frame with this many bytes of entries may take another one. An empty frame may, if {@link #shouldSend}
+     * has entries to send.
      */
     boolean hasRoom(int entryBytes) {
         return !notStarted && inFlightBytes + entryBytes < windowBytes;
@@ -167,7 +170,10 @@ final class Progress {
         waiting = probing;
     }
 
-    /** A frame was not sent. A full link signals when it has room; if the link is down, the next heartbeat is soon enough. */
+    /**
+     * A frame was not sent. A full link signals when it has room; if the link is down, the next heartbeat is soon
+     * enough.
+     */
     void failed(boolean isBusy) {
         waiting = !isBusy;
     }
@@ -179,7 +185,10 @@ final class Progress {
         }
     }
 
-    /** The member is in neither the view nor the configuration. Returns true when it has had enough time to learn of that. */
+    /**
+     * The member is in neither the view nor the configuration. Returns true when it has had enough time to learn of
+     * that.
+     */
     boolean isOver(long nowNanos, long timeoutNanos) {
         if (removalNanos == Long.MAX_VALUE) {
             removalNanos = nowNanos + timeoutNanos;

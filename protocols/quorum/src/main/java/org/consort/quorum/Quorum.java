@@ -40,7 +40,8 @@ final class Quorum {
     /**
      * True if a leader and one other voter are a quorum. Then the other knows by itself what is committed: everything
      * that it has received, since the leader had that before. This does not hold with a log on disk, whose entries a
-     * leader sends before they are stable on its own disk. See {@code docs/internals/adr/0036-follower-commit-in-small-groups.md}.
+     * leader sends before they are stable on its own disk. See
+     * {@code docs/internals/adr/0036-follower-commit-in-small-groups.md}.
      */
     boolean ofTwo(VoterConfiguration config, int leader, int other) {
         return !hasFixedVoters && of(config, new Two(leader, other));

@@ -8,7 +8,8 @@ import org.consort.spi.Settings;
  *
  * @param windowBytes how many bytes of its own blocks a member may have in flight, and how many bytes of all blocks a
  *     leader sends to one member ahead of its answers
- * @param logBytes how many bytes are kept for the slowest member before the others wait for it; 0 if the memory budget decides
+ * @param logBytes how many bytes are kept for the slowest member before the others wait for it; 0 if the memory budget
+ *     decides
  * @param minSilenceNanos the configured election timeout, or 0: the host's response timeout applies if it is longer
  * @param storage what outlives a process
  */
@@ -36,7 +37,10 @@ record QuorumSettings(int windowBytes, long logBytes, long minSilenceNanos, Stor
                 settings.choice("storage", Storage.MEMORY));
     }
 
-    /** The limit of the log, if the memory budget allows this much. A log that holds only a few windows would make healthy members seem slow. */
+    /**
+     * The limit of the log, if the memory budget allows this much. A log that holds only a few windows would make
+     * healthy members seem slow.
+     */
     long logLimitBytes(long budgetBytes) {
         // A checkpoint copies the log on its way to the disk.
         long affordable = isDurable() ? budgetBytes / 2 : budgetBytes;
@@ -47,7 +51,10 @@ record QuorumSettings(int windowBytes, long logBytes, long minSilenceNanos, Stor
         return storage == Storage.DURABLE;
     }
 
-    /** How long a whole election may take, with its writes to disk. Other steps that are not urgent are repeated after this time, too. */
+    /**
+     * How long a whole election may take, with its writes to disk. Other steps that are not urgent are repeated after
+     * this time, too.
+     */
     long electionNanos() {
         return minSilenceNanos == 0 ? ELECTION_NANOS : minSilenceNanos;
     }

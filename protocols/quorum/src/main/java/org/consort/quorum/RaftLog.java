@@ -35,8 +35,7 @@ final class RaftLog {
 
     /** The entries up to here are kept only for nodes outside the view. */
     private long held = -1;
-    /**
-     * True if the base is at the position of its view. A member that begins with that view then begins at the base. */
+    /** True if the base is at the position of its view. A member that begins with that view then begins at the base. */
     private boolean beginsWithView = true;
 
     RaftLog(LogBase base, DurableState durable, VoterBinding binding) {
@@ -146,8 +145,8 @@ final class RaftLog {
     }
 
     /**
-     * The configuration in effect: the last one in the log, committed or not (§4.1). With a log in memory, a view also gives the members that are new in
-     * it a vote, as soon as it is committed.
+     * The configuration in effect: the last one in the log, committed or not (§4.1). With a log in memory, a view also
+     * gives the members that are new in it a vote, as soon as it is committed.
      */
     VoterConfiguration config() {
         return bound;
@@ -254,8 +253,8 @@ final class RaftLog {
     }
 
     /**
-     * Discards the entries up to a position, which all members hold. While a node with a log on disk is outside the view, they may still fill most of the
-     * limit, so that it needs no snapshot when it returns.
+     * Discards the entries up to a position, which all members hold. While a node with a log on disk is outside the
+     * view, they may still fill most of the limit, so that it needs no snapshot when it returns.
      */
     void compact(long upTo, long limitBytes) {
         long to = Math.min(upTo, last());
@@ -324,7 +323,10 @@ final class RaftLog {
         return -1;
     }
 
-    /** The base of a member that begins with the view at a position; or with what was in effect before the configuration there. */
+    /**
+     * The base of a member that begins with the view at a position; or with what was in effect before the configuration
+     * there.
+     */
     LogBase baseAt(long position) {
         if (position == base.position()) {
             return base;

@@ -95,8 +95,8 @@ final class RaftMachine {
     }
 
     /**
-     * All members of a new group, or of a new epoch, start with the same base. A joiner starts
-     * right after its view, and learns the rest of its base from the leader.
+     * All members of a new group, or of a new epoch, start with the same base. A joiner starts right after its view,
+     * and learns the rest of its base from the leader.
      */
     private static LogBase baseOf(EpochStart epochStart, QuorumSettings settings) {
         View view = epochStart.view();
@@ -221,7 +221,10 @@ final class RaftMachine {
         }
     }
 
-    /** A leader whose disk fails hands over as soon as the others commit without it. Before that, no other leader would do better. */
+    /**
+     * A leader whose disk fails hands over as soon as the others commit without it. Before that, no other leader would
+     * do better.
+     */
     private void resignIfDiskFails(Leader now) {
         if (!durable.failureReason().isEmpty() && delivery.committed() > durable.stable()) {
             now.bestSuccessor().ifPresent(successor -> context.sender().plain(successor.id(), MessageKind.TIMEOUT_NOW));
@@ -450,8 +453,8 @@ final class RaftMachine {
     }
 
     /**
-     * True if this member may ask the leader to remove it: only after its own blocks are in the log, and, like every message, only while its
-     * term is stable. Otherwise the deadline would be due all the time.
+     * True if this member may ask the leader to remove it: only after its own blocks are in the log, and, like every
+     * message, only while its term is stable. Otherwise the deadline would be due all the time.
      */
     private boolean requestsLeave() {
         return leaving

@@ -34,7 +34,10 @@ final class RecoveredState {
         return Optional.of(head);
     }
 
-    /** Replays all records into a log that starts at the base of the first head. Returns a position up to which it is committed. */
+    /**
+     * Replays all records into a log that starts at the base of the first head. Returns a position up to which it is
+     * committed.
+     */
     long replay(RaftLog log, TermState term, View like) {
         long committed = 0;
         for (Held held : records) {

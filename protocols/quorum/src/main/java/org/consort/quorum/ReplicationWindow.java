@@ -1,9 +1,10 @@
 package org.consort.quorum;
 
 /**
- * How far the leader may replicate beyond the commit position: about what the group can commit in a round trip plus 100 ms. The members' send windows usually
- * keep it below that. But each member may always submit a block, and the leader sends each block to all. In a large group on a slow link, that excess has
- * to wait in the log, where it delays no heartbeats and no reads.
+ * How far the leader may replicate beyond the commit position: about what the group can commit in a round trip plus 100
+ * ms. The members' send windows usually keep it below that. But each member may always submit a block, and the leader
+ * sends each block to all. In a large group on a slow link, that excess has to wait in the log, where it delays no
+ * heartbeats and no reads.
  */
 final class ReplicationWindow {
 

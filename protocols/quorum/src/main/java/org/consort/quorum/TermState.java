@@ -34,8 +34,9 @@ final class TermState {
     private Role role = Role.FOLLOWER;
 
     /**
-     * @param isDurable whether a candidate tags its term with its identity, like a ballot of Paxos. A disk that was damaged or copied can forget a term. If
-     *     that was used again, different entries would have the same position and term, and logs that differ would seem to match
+     * @param isDurable whether a candidate tags its term with its identity, like a ballot of Paxos. A disk that was
+     *     damaged or copied can forget a term. If that was used again, different entries would have the same position
+     *     and term, and logs that differ would seem to match
      */
     TermState(boolean isDurable) {
         tagBits = isDurable ? TAG_BITS : 0;
@@ -145,7 +146,10 @@ final class TermState {
         leader = null;
     }
 
-    /** The leader of this term lacks an entry that is committed here, so a disk has lost data. So does every log that has an entry of this term. */
+    /**
+     * The leader of this term lacks an entry that is committed here, so a disk has lost data. So does every log that
+     * has an entry of this term.
+     */
     void leaderHasDiverged() {
         diverged.add(number);
         stepDown();

@@ -4,9 +4,11 @@ import org.consort.MemberId;
 import org.consort.VoterId;
 
 /**
- * A vote, and the process that casts it. The log of a durable group names disks instead of processes; see {@link VoterBinding}.
+ * A vote, and the process that casts it. The log of a durable group names disks instead of processes; see
+ * {@link VoterBinding}.
  *
- * @param seat identifies the vote: the member's ordinal or, in a durable group, a number for its disk that only this process uses
+ * @param seat identifies the vote: the member's ordinal or, in a durable group, a number for its disk that only this
+ *     process uses
  */
 record Voter(int seat, MemberId id) {
 

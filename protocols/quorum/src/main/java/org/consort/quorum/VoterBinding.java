@@ -12,11 +12,12 @@ import org.consort.View;
 import org.consort.VoterId;
 
 /**
- * Finds out who casts the votes of a durable group, whose configurations name disks. The binding is local, and never changes a quorum: whichever process
- * answers for a disk, it counts once. See {@code docs/internals/adr/0058-fixed-voters.md}.
+ * Finds out who casts the votes of a durable group, whose configurations name disks. The binding is local, and never
+ * changes a quorum: whichever process answers for a disk, it counts once. See
+ * {@code docs/internals/adr/0058-fixed-voters.md}.
  *
- * <p>That process is the replica that the host reports on the disk. Otherwise it is the member on that disk, from the view that adds it until the view
- * without it is committed.
+ * <p>That process is the replica that the host reports on the disk. Otherwise it is the member on that disk, from the
+ * view that adds it until the view without it is committed.
  */
 final class VoterBinding {
     private final boolean isDurable;
@@ -49,7 +50,10 @@ final class VoterBinding {
         }
     }
 
-    /** This process, and those that the host has {@linkplain org.consort.spi.protocol.DurableProtocol#replicas reported}. */
+    /**
+     * This process, and those that the host has {@linkplain org.consort.spi.protocol.DurableProtocol#replicas
+     * reported}.
+     */
     Collection<Member> replicas() {
         return replicas.values();
     }

@@ -15,7 +15,10 @@ class QuorumTest {
 
     private static final int MOST = 5;
 
-    /** What may happen to one voter: whether it agrees, and what the others know of its death, first at an early decision, then at a later one. */
+    /**
+     * What may happen to one voter: whether it agrees, and what the others know of its death, first at an early
+     * decision, then at a later one.
+     */
     private enum Fate {
         SILENT("", ""),
         EARLY("agrees", ""),
@@ -59,8 +62,8 @@ class QuorumTest {
     }
 
     /**
-     * A view admits the last voter. Members that do not know whether it is committed elect with a majority of the others. It must meet every quorum that has
-     * committed something with the new voter.
+     * A view admits the last voter. Members that do not know whether it is committed elect with a majority of the
+     * others. It must meet every quorum that has committed something with the new voter.
      */
     @Test
     void a_majority_without_the_newest_voter_shares_one_with_each_quorum_that_has_it() {
@@ -104,7 +107,10 @@ class QuorumTest {
                         isHalfEnough);
     }
 
-    /** §4.3: neither a majority of the old voters alone nor one of the new voters alone can decide beside a joint quorum. */
+    /**
+     * §4.3: neither a majority of the old voters alone nor one of the new voters alone can decide beside a joint
+     * quorum.
+     */
     @Test
     void a_quorum_of_a_joint_configuration_meets_those_of_both_its_halves() {
         for (int former = 1; former <= mask(MOST); former++) {

@@ -113,7 +113,10 @@ class ThesisTest {
         left.forEach(by -> cluster.trust(by, "a"));
     }
 
-    /** Elects a again, with the vote of another member among others. That member receives nothing from a but the old block. */
+    /**
+     * Elects a again, with the vote of another member among others. That member receives nothing from a but the old
+     * block.
+     */
     private void copyOldBlock(Cluster cluster, String to) {
         cluster.lose(sent -> {
             boolean copy = sent.from().equals("a") && sent.to().equals(to) && sent.isAppendAfter(2);
@@ -146,8 +149,9 @@ class ThesisTest {
     }
 
     /**
-     * §4.1: members join one at a time, so that a majority before and one after have a member in common. Each has a vote as soon as its view is committed:
-     * then nothing is acknowledged that depends on fewer members than the view has.
+     * §4.1: members join one at a time, so that a majority before and one after have a member in common. Each has a
+     * vote as soon as its view is committed: then nothing is acknowledged that depends on fewer members than the view
+     * has.
      */
     @Test
     void s4_1_members_join_one_at_a_time_and_vote_at_once() {

@@ -32,7 +32,10 @@ record Command(int origin, long number, Operation operation) {
 
     sealed interface Operation {}
 
-    /** The first command of each member that begins the epoch. It tells a joiner that replays the log who these members were. */
+    /**
+     * The first command of each member that begins the epoch. It tells a joiner that replays the log who these members
+     * were.
+     */
     record Start(long view, int nextOrdinal, List<Integer> ordinals) implements Operation {}
 
     record Deliver(Block block) implements Operation {}

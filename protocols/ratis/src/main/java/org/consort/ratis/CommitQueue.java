@@ -31,8 +31,8 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ratis's state machine. It passes committed entries and installed snapshots to the group's thread, and stores the snapshots that it gets from
- * there. While the queue is full, further entries wait in Ratis's log.
+ * Ratis's state machine. It passes committed entries and installed snapshots to the group's thread, and stores the
+ * snapshots that it gets from there. While the queue is full, further entries wait in Ratis's log.
  */
 final class CommitQueue extends BaseStateMachine {
 
@@ -138,7 +138,9 @@ final class CommitQueue extends BaseStateMachine {
                 .startAndTransition(() -> put(new LogEntry(installed.getTerm(), installed.getIndex(), bytes, true)));
     }
 
-    /** The storage would list its directory at each call until it has a snapshot, and Ratis asks before each request. */
+    /**
+     * The storage would list its directory at each call until it has a snapshot, and Ratis asks before each request.
+     */
     @Override
     public @Nullable SnapshotInfo getLatestSnapshot() {
         return latest;

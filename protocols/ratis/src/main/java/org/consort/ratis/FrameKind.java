@@ -15,6 +15,9 @@ enum FrameKind {
     /** Ratis did not take a command. */
     REJECTED,
 
-    /** The view with this number does not contain the receiver. Ratis sends it no more entries, so it can't see that itself. */
+    /**
+     * The view with this number does not contain the receiver. Ratis sends it no more entries, so it can't see that
+     * itself.
+     */
     REMOVED
 }

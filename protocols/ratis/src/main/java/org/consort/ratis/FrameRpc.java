@@ -138,7 +138,10 @@ final class FrameRpc implements ServerFactory, RaftServerRpc {
         }
     }
 
-    /** When Ratis truncates its log, it forgets the changes of voters in the same request. So a separate request truncates it first. */
+    /**
+     * When Ratis truncates its log, it forgets the changes of voters in the same request. So a separate request
+     * truncates it first.
+     */
     private static CompletableFuture<AppendEntriesReplyProto> append(
             RaftServer server, AppendEntriesRequestProto request) throws IOException {
         RaftLog log = division(server, request.getServerRequest()).getRaftLog();

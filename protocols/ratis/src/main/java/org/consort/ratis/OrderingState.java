@@ -8,8 +8,8 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * The replicated state of the adapter, which decides whether a committed command takes effect. Only each member's next command does, so members
- * may repeat their commands to any leader at any time (Ongaro 2014, §6.3).
+ * The replicated state of the adapter, which decides whether a committed command takes effect. Only each member's next
+ * command does, so members may repeat their commands to any leader at any time (Ongaro 2014, §6.3).
  */
 final class OrderingState {
 
@@ -29,7 +29,10 @@ final class OrderingState {
     private int nextOrdinal;
     private long offset;
 
-    /** Applies the next entry of the log. Returns its operation, with the ordinal of a joiner filled in, or empty if it has no effect. */
+    /**
+     * Applies the next entry of the log. Returns its operation, with the ordinal of a joiner filled in, or empty if it
+     * has no effect.
+     */
     Optional<Command.Operation> apply(LogEntry entry) {
         Command command = Command.decode(entry.bytes());
         Command.Operation operation = command.operation();

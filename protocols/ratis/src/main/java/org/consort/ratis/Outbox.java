@@ -42,7 +42,10 @@ final class Outbox {
         queue.remove(envelope);
     }
 
-    /** Sends the queued frames, in order for each receiver. Those for a full link stay, and those without a link go to the consumer. */
+    /**
+     * Sends the queued frames, in order for each receiver. Those for a full link stay, and those without a link go to
+     * the consumer.
+     */
     void flush(Consumer<Envelope> undeliverable) {
         Set<MemberId> busy = new HashSet<>();
         for (Iterator<Envelope> each = queue.iterator(); each.hasNext(); ) {

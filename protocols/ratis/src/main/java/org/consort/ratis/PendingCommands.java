@@ -7,10 +7,16 @@ import java.util.Queue;
 import java.util.function.Predicate;
 import org.consort.spi.protocol.Block;
 
-/** This member's commands that are not applied yet. It sends them to the leader, and repeats them whenever one may have been lost. */
+/**
+ * This member's commands that are not applied yet. It sends them to the leader, and repeats them whenever one may have
+ * been lost.
+ */
 final class PendingCommands {
 
-    /** The most commands in flight. An entry is expensive in Ratis, and while the window is full, the host packs larger blocks. */
+    /**
+     * The most commands in flight. An entry is expensive in Ratis, and while the window is full, the host packs larger
+     * blocks.
+     */
     static final int WINDOW = 4;
 
     private static final long REJECTED_RETRY_NANOS = 10_000_000;

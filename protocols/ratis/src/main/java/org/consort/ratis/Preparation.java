@@ -14,8 +14,8 @@ import org.consort.spi.protocol.ProtocolContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether this node can run Ratis. It checks the disk, and has a group of one commit an entry. That loads Ratis's classes, which would
- * otherwise add a second or two to the pause of the first switch.
+ * Finds out whether this node can run Ratis. It checks the disk, and has a group of one commit an entry. That loads
+ * Ratis's classes, which would otherwise add a second or two to the pause of the first switch.
  */
 final class Preparation {
 

@@ -8,7 +8,8 @@ import org.consort.MemberId;
 /**
  * What a server knows about its Raft group.
  *
- * @param canReconfigure whether it leads, has queued all entries of earlier terms, and has no change of voters or leader in progress
+ * @param canReconfigure whether it leads, has queued all entries of earlier terms, and has no change of voters or
+ *     leader in progress
  * @param voters those of its latest configuration; empty before it has one
  * @param oldVoters the other half of a joint configuration; otherwise empty
  */

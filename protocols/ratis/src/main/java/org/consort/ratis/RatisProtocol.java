@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The adapter of one member for one epoch.
  *
- * <p>A block becomes one of the {@link PendingCommands}, and goes to the leader's {@link RatisServer}. Ratis replicates it through
- * {@link FrameRpc}, and commits it into each member's {@link CommitQueue}. {@link #burstEnd} takes it from there, and delivers it unless the
- * {@link OrderingState} has seen it before.
+ * <p>A block becomes one of the {@link PendingCommands}, and goes to the leader's {@link RatisServer}. Ratis replicates
+ * it through {@link FrameRpc}, and commits it into each member's {@link CommitQueue}. {@link #burstEnd} takes it from
+ * there, and delivers it unless the {@link OrderingState} has seen it before.
  */
 @SuppressWarnings("NullAway.Init") // The host calls start before the methods that need its fields.
 final class RatisProtocol implements Protocol {
@@ -207,7 +207,9 @@ final class RatisProtocol implements Protocol {
         suspects.add(peer);
     }
 
-    /** Ratis does not report that it has lost its leader, or has shut down. The burst that follows this call finds out. */
+    /**
+     * Ratis does not report that it has lost its leader, or has shut down. The burst that follows this call finds out.
+     */
     @Override
     public void deadline(long nowNanos) {
         pollNanos = nowNanos + settings.electionNanos();
@@ -291,7 +293,10 @@ final class RatisProtocol implements Protocol {
         context.install(view);
     }
 
-    /** A snapshot can't replace the blocks that a member has to deliver. So Ratis gets one only when all members have reported that they are past it. */
+    /**
+     * A snapshot can't replace the blocks that a member has to deliver. So Ratis gets one only when all members have
+     * reported that they are past it.
+     */
     private void compact(LogEntry last) {
         OrderingState state = cursor.state();
         if (state.offset() - snapshotOffset >= settings.segmentBytes()) {
@@ -304,8 +309,8 @@ final class RatisProtocol implements Protocol {
     }
 
     /**
-     * New blocks wait for a member that is too far behind, which bounds the log. They also wait for a joiner's vote: until then, a commit has fewer
-     * copies than the view suggests.
+     * New blocks wait for a member that is too far behind, which bounds the log. They also wait for a joiner's vote:
+     * until then, a commit has fewer copies than the view suggests.
      */
     private void updateAwaited(long nowNanos) {
         OrderingState state = cursor.state();

@@ -87,7 +87,9 @@ final class RatisServer {
         this.commits = new CommitQueue(context::wakeUp, this::fail);
     }
 
-    /** Starts with these voters, of which the first campaigns at once. A joiner passes none, and waits for the leader. */
+    /**
+     * Starts with these voters, of which the first campaigns at once. A joiner passes none, and waits for the leader.
+     */
     void start(List<MemberId> voters, FrameRpc rpc) {
         worker.execute(() -> {
             try {
@@ -172,7 +174,10 @@ final class RatisServer {
         });
     }
 
-    /** A server that campaigns without a vote shuts down. A joiner has none yet, and a suspected member may get its vote back. */
+    /**
+     * A server that campaigns without a vote shuts down. A joiner has none yet, and a suspected member may get its vote
+     * back.
+     */
     private void campaignOnlyAsVoter(RaftServer running) throws IOException {
         RaftServer.Division own = running.getDivision(group);
         boolean isVoter = own.getRaftConf().getCurrentPeers().stream()
@@ -278,7 +283,10 @@ final class RatisServer {
         return entries;
     }
 
-    /** Shuts down the server, deletes its files, and ends the worker. That takes about a second, for which this method does not wait. */
+    /**
+     * Shuts down the server, deletes its files, and ends the worker. That takes about a second, for which this method
+     * does not wait.
+     */
     void close() {
         commits.discard();
         worker.execute(() -> {

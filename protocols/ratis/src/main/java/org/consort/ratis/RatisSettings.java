@@ -23,7 +23,10 @@ record RatisSettings(long electionNanos, long logBytes) {
                 settings.number("log.bytes", 1 << 27, 1 << 16, 1L << 32));
     }
 
-    /** The size of Ratis's log files, and so the step in which the log is compacted. Ratis also keeps the last few in memory. */
+    /**
+     * The size of Ratis's log files, and so the step in which the log is compacted. Ratis also keeps the last few in
+     * memory.
+     */
     long segmentBytes() {
         return Math.min(1 << 22, logBytes / 8);
     }

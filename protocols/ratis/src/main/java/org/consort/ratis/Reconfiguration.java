@@ -8,8 +8,8 @@ import org.consort.Member;
 import org.consort.MemberId;
 
 /**
- * Keeps Ratis's voters in step with the view. Every voter is a member, because the host has links only to members. So a joiner gets its vote after
- * its view, and a member loses its vote before the view without it.
+ * Keeps Ratis's voters in step with the view. Every voter is a member, because the host has links only to members. So a
+ * joiner gets its vote after its view, and a member loses its vote before the view without it.
  */
 final class Reconfiguration {
 

@@ -33,8 +33,9 @@ final class Workers {
     }
 
     /**
-     * Ratis's threads inherit these attributes. Without a context class loader, Ratis uses its own loader. The bundle's loader would work too, but
-     * would leak: Ratis has static timers, whose threads end only when that loader is collected.
+     * Ratis's threads inherit these attributes. Without a context class loader, Ratis uses its own loader. The bundle's
+     * loader would work too, but would leak: Ratis has static timers, whose threads end only when that loader is
+     * collected.
      */
     private static Thread newThread(Runnable task, MemberId member) {
         Thread thread = new Thread(null, task, "consort-ratis-" + member.name(), 0, false);

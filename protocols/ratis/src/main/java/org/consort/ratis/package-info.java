@@ -1,9 +1,10 @@
 /**
- * Unmodified Apache Ratis as a protocol. Ratis elects, replicates and commits; this adapter adds views and the order of each member's blocks.
+ * Unmodified Apache Ratis as a protocol. Ratis elects, replicates and commits; this adapter adds views and the order of
+ * each member's blocks.
  *
- * <p>Read {@link org.consort.ratis.RatisProtocol} first, and {@code docs/guide/existing-engines.md} for the design. Only
- * {@link org.consort.ratis.RatisServer}, {@link org.consort.ratis.FrameRpc}, {@link org.consort.ratis.CommitQueue} and
- * {@link org.consort.ratis.Outbox} are shared with Ratis's threads. Everything else runs on the group's thread.
+ * <p>Read {@link org.consort.ratis.RatisProtocol} first, and {@code docs/guide/existing-engines.md} for the design.
+ * Only {@link org.consort.ratis.RatisServer}, {@link org.consort.ratis.FrameRpc}, {@link org.consort.ratis.CommitQueue}
+ * and {@link org.consort.ratis.Outbox} are shared with Ratis's threads. Everything else runs on the group's thread.
  */
 @NullMarked
 package org.consort.ratis;

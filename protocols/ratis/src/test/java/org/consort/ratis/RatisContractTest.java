@@ -31,7 +31,9 @@ class RatisContractTest extends ProtocolContract {
         return factory;
     }
 
-    /** A small log is compacted many times in each run, so joiners get snapshots, and the others wait for slow members. */
+    /**
+     * A small log is compacted many times in each run, so joiners get snapshots, and the others wait for slow members.
+     */
     @Override
     protected Map<String, String> settings(SeededRandom random, int members, View.Policy policy) {
         return random.chance(0.6) ? Map.of("log.bytes", "500000") : Map.of();
@@ -43,8 +45,9 @@ class RatisContractTest extends ProtocolContract {
     }
 
     /**
-     * Leader a adds d, and dies when c and d have the joint configuration, and d has the longest log. Then d refuses c, and c refuses b, because
-     * their logs are shorter. Unlike Raft, Ratis lets b refuse d, which is not in its configuration. So nobody is elected; the guide says so.
+     * Leader a adds d, and dies when c and d have the joint configuration, and d has the longest log. Then d refuses c,
+     * and c refuses b, because their logs are shorter. Unlike Raft, Ratis lets b refuse d, which is not in its
+     * configuration. So nobody is elected; the guide says so.
      */
     private static boolean isChangeHalfReplicated(List<SurvivalPolicy.Left> left) {
         List<String> configurations = left.stream()
@@ -58,7 +61,10 @@ class RatisContractTest extends ProtocolContract {
                                 each.contains("|") && !alive.containsAll(Settings.items(each.replace('|', ','))));
     }
 
-    /** Raft needs a majority of each half of a configuration. Members may have different ones, and any of them may have the longest log. */
+    /**
+     * Raft needs a majority of each half of a configuration. Members may have different ones, and any of them may have
+     * the longest log.
+     */
     private static boolean lacksMajority(List<SurvivalPolicy.Left> left) {
         List<String> alive = left.stream().map(member -> member.id().toString()).toList();
         List<List<String>> halves = left.stream()

@@ -8,8 +8,9 @@ import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 
 /**
- * The blocks that this member has delivered in one ring, and that a bypassed member has not confirmed yet. They are copies on the heap: the
- * originals are in pooled buffers of the host and the transport, which must not be held for long.
+ * The blocks that this member has delivered in one ring, and that a bypassed member has not confirmed yet. They are
+ * copies on the heap: the originals are in pooled buffers of the host and the transport, which must not be held for
+ * long.
  */
 final class Backlog {
 

@@ -3,12 +3,16 @@ package org.consort.ring;
 import java.util.function.LongSupplier;
 
 /**
- * Bounds what a member keeps for bypassed members. While they are silent, the ring runs at full speed until the limit is reached. While one
- * of them catches up, the ring may add one byte for every two that it confirms, so it does catch up.
+ * Bounds what a member keeps for bypassed members. While they are silent, the ring runs at full speed until the limit
+ * is reached. While one of them catches up, the ring may add one byte for every two that it confirms, so it does catch
+ * up.
  */
 final class BacklogLimit {
 
-    /** A member that has confirmed nothing for this long is not catching up. A full backlog also stops the ring for this long. */
+    /**
+     * A member that has confirmed nothing for this long is not catching up. A full backlog also stops the ring for this
+     * long.
+     */
     private static final long PROGRESS_TIMEOUT_NANOS = 160_000_000L;
 
     private final LongSupplier limit;

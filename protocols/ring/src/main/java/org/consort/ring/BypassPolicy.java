@@ -7,8 +7,9 @@ import org.consort.View;
 import org.consort.ring.Probe.Contact;
 
 /**
- * Decides which members the next ring bypasses: the fewest without which the others all hear each other, and those that have not caught up
- * yet. The decision affects only progress, except for {@link #permits}. See {@code docs/internals/adr/0046-the-ring-bypasses-silent-members.md}.
+ * Decides which members the next ring bypasses: the fewest without which the others all hear each other, and those that
+ * have not caught up yet. The decision affects only progress, except for {@link #permits}. See
+ * {@code docs/internals/adr/0046-the-ring-bypasses-silent-members.md}.
  */
 final class BypassPolicy {
 
@@ -19,7 +20,10 @@ final class BypassPolicy {
     /** Members that can't be in the ring, because some member of it does not hear them or is not heard by them. */
     private BitSet unreachable;
 
-    /** Bypassed members that have caught up. They stay in this set if they fall behind again, so that a change is not undone halfway. */
+    /**
+     * Bypassed members that have caught up. They stay in this set if they fall behind again, so that a change is not
+     * undone halfway.
+     */
     private final BitSet returning = new BitSet();
 
     /** Bypassed members that are reachable and have caught up, but were late too recently. */
@@ -106,8 +110,8 @@ final class BypassPolicy {
     }
 
     /**
-     * The fewest members without which the others hear each other. Members notice a failure at slightly different times. So once a
-     * member is silent for one of them, members that are only late count too.
+     * The fewest members without which the others hear each other. Members notice a failure at slightly different
+     * times. So once a member is silent for one of them, members that are only late count too.
      */
     private BitSet unconnected(ResponseMonitor monitor, BitSet ignored, BitSet gone) {
         BitSet members = (BitSet) ignored.clone();
@@ -127,7 +131,9 @@ final class BypassPolicy {
         return isSilent ? BrokenLinks.without(broken) : new BitSet();
     }
 
-    /** Whether a bypassed member has contact, in both directions, with the members that would be in the ring with it. */
+    /**
+     * Whether a bypassed member has contact, in both directions, with the members that would be in the ring with it.
+     */
     private boolean isHeard(ResponseMonitor monitor, int rank, BitSet gone) {
         for (int other = 0; other < ring.size(); other++) {
             boolean counts = !gone.get(other) && !unreachable.get(other) && (other < rank || !ring.isBypassed(other));
@@ -149,7 +155,10 @@ final class BypassPolicy {
                 && Quorum.permits(ring, others, status.dead(ring.view()), settings.resilience());
     }
 
-    /** A ring has a majority of its view, so every quorum meets it. It also has as many members as {@code ring.resilience} asks for. */
+    /**
+     * A ring has a majority of its view, so every quorum meets it. It also has as many members as
+     * {@code ring.resilience} asks for.
+     */
     private int leastLength(int members) {
         int holders = settings.resilience() == RingSettings.ALL ? 0 : settings.resilience() + 1;
         return Math.max(Quorum.majorityOf(members), holders);

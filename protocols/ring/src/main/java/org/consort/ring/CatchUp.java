@@ -7,8 +7,8 @@ import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.transport.Channel;
 
 /**
- * Fetches what a bypassed member has missed from the {@link Backlog} of another member, one frame at a time. It receives only blocks that
- * the other member has delivered, so it can deliver them too, even during a view change.
+ * Fetches what a bypassed member has missed from the {@link Backlog} of another member, one frame at a time. It
+ * receives only blocks that the other member has delivered, so it can deliver them too, even during a view change.
  */
 final class CatchUp {
 
@@ -29,7 +29,10 @@ final class CatchUp {
     /** On a slow link, a full frame takes much longer than a probe. */
     private long timeoutNanos;
 
-    /** How long the last answer took. The donor's probes queue behind an answer, so the donor may seem silent for that long. */
+    /**
+     * How long the last answer took. The donor's probes queue behind an answer, so the donor may seem silent for that
+     * long.
+     */
     private long answerNanos;
 
     private long unansweredNanos;
@@ -83,7 +86,10 @@ final class CatchUp {
         unansweredNanos = 0;
     }
 
-    /** A request may be lost with its link. The ring may soon wait for this member, so the next one must not wait for the timeout. */
+    /**
+     * A request may be lost with its link. The ring may soon wait for this member, so the next one must not wait for
+     * the timeout.
+     */
     void linkDown(MemberId peer) {
         isRequestPending &= !peer.equals(ring.id(donor));
     }

@@ -57,7 +57,10 @@ final class DataFrame {
         return apply(body, log::take);
     }
 
-    /** Applies blocks that another member has delivered. Even those of level {@code BEST_EFFORT} are delivered in their order. */
+    /**
+     * Applies blocks that another member has delivered. Even those of level {@code BEST_EFFORT} are delivered in their
+     * order.
+     */
     void applyBacklog(ByteReader body) {
         ByteReader in = body.copy();
         in.skip(2 * Long.BYTES);

@@ -12,7 +12,9 @@ import org.consort.MemberId;
  */
 final class LeavingMember {
 
-    /** How long to notify a suspected member: it may have accepted this very proposal, and be waiting for the decision. */
+    /**
+     * How long to notify a suspected member: it may have accepted this very proposal, and be waiting for the decision.
+     */
     private static final long SUSPECT_TIMEOUT_NANOS = 500_000_000L;
 
     private final RingView last;
@@ -35,7 +37,9 @@ final class LeavingMember {
         }
     }
 
-    /** The sender of a frame knows how this view ended: the frame is an answer about that, or belongs to a later view. */
+    /**
+     * The sender of a frame knows how this view ended: the frame is an answer about that, or belongs to a later view.
+     */
     void acknowledgedBy(MemberId member) {
         unacknowledged.remove(member);
     }

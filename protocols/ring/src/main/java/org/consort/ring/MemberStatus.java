@@ -69,8 +69,8 @@ final class MemberStatus {
     }
 
     /**
-     * Whether silent members may be about to return, since too few could be reached shortly before. This does not end with the next view: not all of its
-     * members may have links with each other yet.
+     * Whether silent members may be about to return, since too few could be reached shortly before. This does not end
+     * with the next view: not all of its members may have links with each other yet.
      */
     boolean mayReturn(long nowNanos) {
         if (returnUntilNanos == Long.MAX_VALUE) {
@@ -237,7 +237,9 @@ final class MemberStatus {
         return ranks;
     }
 
-    /** Whether two of these members do not hear each other at the moment, and it is too early to exclude one of them. */
+    /**
+     * Whether two of these members do not hear each other at the moment, and it is too early to exclude one of them.
+     */
     boolean isUndecided(View view, BitSet ranks, long nowNanos) {
         for (Map.Entry<Pair, Complaint> entry : complaints.entrySet()) {
             Pair pair = entry.getKey();
@@ -303,7 +305,10 @@ final class MemberStatus {
         return all;
     }
 
-    /** True if a member must be excluded or wants to leave, or a process wants to join. The last two wait while a member is bypassed. */
+    /**
+     * True if a member must be excluded or wants to leave, or a process wants to join. The last two wait while a member
+     * is bypassed.
+     */
     boolean wantsChange(RingTopology ring, long nowNanos) {
         // Called after every frame: most of the time there is nothing to check.
         return hasAnything() && isConcerned(ring.view(), !ring.hasBypassed(), nowNanos);

@@ -56,7 +56,10 @@ final class OverdueMembers {
         }
     }
 
-    /** A frame of this ring or an earlier one has arrived. This also counts before a bypass: the member may be bypassed in the next ring. */
+    /**
+     * A frame of this ring or an earlier one has arrived. This also counts before a bypass: the member may be bypassed
+     * in the next ring.
+     */
     void onFrame(int rank) {
         unseen.clear(rank);
     }

@@ -8,8 +8,8 @@ import org.consort.spi.ByteReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rings that have ended here, but that another member may still be in. That is only the last one, unless a member is bypassed: it has to
- * pass through all rings that it has missed.
+ * The rings that have ended here, but that another member may still be in. That is only the last one, unless a member
+ * is bypassed: it has to pass through all rings that it has missed.
  */
 final class PastRings {
 

@@ -4,7 +4,10 @@ import java.util.BitSet;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 
-/** Reads and writes one value for each member of the view, by rank: sequence numbers, or whether the member belongs to a set. */
+/**
+ * Reads and writes one value for each member of the view, by rank: sequence numbers, or whether the member belongs to a
+ * set.
+ */
 final class RankVector {
 
     private RankVector() {}

@@ -7,12 +7,14 @@ import org.consort.spi.Frame;
 import org.consort.spi.protocol.ProtocolContext;
 
 /**
- * Finds out which members hear each other when the ring is stuck. A member that waits for the ring and sees no progress for one period sends
- * a {@link Probe} to the members that it watches in each period, and they answer. A ring that is idle or makes progress sends none.
+ * Finds out which members hear each other when the ring is stuck. A member that waits for the ring and sees no progress
+ * for one period sends a {@link Probe} to the members that it watches in each period, and they answer. A ring that is
+ * idle or makes progress sends none.
  *
- * <p>In a small ring, each member watches all others. In a large one, it watches its two neighbours, since a stuck ring has a broken edge. Only
- * a member that misses a neighbour becomes a <em>witness</em>: it watches all members, and tells them what it finds. So the number of probes
- * grows linearly with the size, and several failures take no longer to find than one.
+ * <p>In a small ring, each member watches all others. In a large one, it watches its two neighbours, since a stuck ring
+ * has a broken edge. Only a member that misses a neighbour becomes a <em>witness</em>: it watches all members, and
+ * tells them what it finds. So the number of probes grows linearly with the size, and several failures take no longer
+ * to find than one.
  *
  * <p>Silence is counted in periods that this member has observed, not in time. So its own pauses don't count.
  */
@@ -23,7 +25,9 @@ final class ResponseMonitor {
     /** A member leaves it to the older witnesses if it hears this many. */
     private static final int ENOUGH_WITNESSES = 2;
 
-    /** A witness asks all members for a reply once in this many periods. More replies could pile up at a slow witness. */
+    /**
+     * A witness asks all members for a reply once in this many periods. More replies could pile up at a slow witness.
+     */
     private static final int ROLL_CALL_PERIODS = 16;
 
     /** A member continues to send probes for this many periods after it was asked to. */
@@ -148,7 +152,9 @@ final class ResponseMonitor {
         return dueNanos;
     }
 
-    /** Begins the next period, if there is a reason. Returns true if one has ended, so that contacts may have changed. */
+    /**
+     * Begins the next period, if there is a reason. Returns true if one has ended, so that contacts may have changed.
+     */
     boolean tick(Need need, boolean coordinates, long nowNanos) {
         boolean hasEnded = dueNanos != Long.MAX_VALUE;
         boolean isStuck = need == Need.IF_STUCK && progress == log.numbers().forgotten();
@@ -176,7 +182,10 @@ final class ResponseMonitor {
         return hasEnded;
     }
 
-    /** How well one member hears another, as far as this member knows. One that is not a witness is assumed to hear what the witnesses hear. */
+    /**
+     * How well one member hears another, as far as this member knows. One that is not a witness is assumed to hear what
+     * the witnesses hear.
+     */
     Contact contact(int listener, int speaker) {
         Contact[] known = contactsOf(listener);
         if (known.length > 0) {

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Orders blocks on a ring. Each block travels once around it, and the oldest member numbers the blocks. The numbers
  * travel around the ring too, which shows when all members have a block.
  *
- * <p>The protocol is a sequence of {@link RingView}s, at least one for each view. A ring bypasses members that do
- * not answer. See {@code docs/internals/ring.md}.
+ * <p>The protocol is a sequence of {@link RingView}s, at least one for each view. A ring bypasses members that do not
+ * answer. See {@code docs/internals/ring.md}.
  */
 final class RingProtocol implements Protocol {
 
@@ -79,7 +79,10 @@ final class RingProtocol implements Protocol {
         return isTooSlow() ? Block.LIMIT_BYTES : window.blockBytes();
     }
 
-    /** A member on a very slow link would set the pace for all. A whole block makes it miss its response timeout, so the ring bypasses it. */
+    /**
+     * A member on a very slow link would set the pace for all. A whole block makes it miss its response timeout, so the
+     * ring bypasses it.
+     */
     private boolean isTooSlow() {
         return window.isSlowerThan(
                         SLOWEST_BYTES_PER_SECOND, current().topology().length())
@@ -342,7 +345,10 @@ final class RingProtocol implements Protocol {
         }
     }
 
-    /** No member continues. Others that are leaving, or have just left, wait for a message that only this member can send. */
+    /**
+     * No member continues. Others that are leaving, or have just left, wait for a message that only this member can
+     * send.
+     */
     private void leaveAsLast() {
         RingView now = current();
         for (Member member : now.view().members()) {

@@ -10,7 +10,8 @@ import org.consort.spi.Settings;
  * @param resilience how many members besides the sequencer hold a block before it counts as stable; more than the group
  *     has means all
  * @param windowBytes how many bytes of its own blocks a member may have in flight
- * @param backlogBytes how many bytes a member keeps for bypassed members; 0 if no member is ever bypassed; negative if the memory budget decides
+ * @param backlogBytes how many bytes a member keeps for bypassed members; 0 if no member is ever bypassed; negative if
+ *     the memory budget decides
  */
 record RingSettings(int resilience, int windowBytes, long backlogBytes) {
 

@@ -81,7 +81,10 @@ final class RingTopology {
         return view.size();
     }
 
-    /** The interval at which the requests of a view change are repeated. It grows with the size, so the coordinator's load does not. */
+    /**
+     * The interval at which the requests of a view change are repeated. It grows with the size, so the coordinator's
+     * load does not.
+     */
     long retransmitNanos() {
         return Math.min(MAX_RETRANSMIT_NANOS, RETRANSMIT_NANOS * ((size() + SMALL_SIZE - 1) / SMALL_SIZE));
     }
@@ -164,7 +167,10 @@ final class RingTopology {
         return self == last;
     }
 
-    /** How often this member's blocks, and then their numbers, go around the ring before it knows that all members hold them. */
+    /**
+     * How often this member's blocks, and then their numbers, go around the ring before it knows that all members hold
+     * them.
+     */
     int laps() {
         return isSequencer() || isLast() ? 1 : 2;
     }

@@ -12,7 +12,10 @@ import org.consort.spi.MalformedException;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.ProtocolContext;
 
-/** One ring at one member, from its installation to the decision on how it ends. A view has one ring, and another for each bypass and return. */
+/**
+ * One ring at one member, from its installation to the decision on how it ends. A view has one ring, and another for
+ * each bypass and return.
+ */
 final class RingView {
 
     private static final long BACK_OFF_PER_RANK_NANOS = 50_000_000L;

@@ -12,12 +12,15 @@ final class SuccessorHandshake {
     static final long ENTRY_TIMEOUT_NANOS = 3_000_000_000L;
 
     /**
-     * For how long links to the successor must have been up without delivering anything. Some networks drop only large packets. The successor then
-     * answers on each new link, and is never silent, but no block gets through.
+     * For how long links to the successor must have been up without delivering anything. Some networks drop only large
+     * packets. The successor then answers on each new link, and is never silent, but no block gets through.
      */
     private static final long NO_PROGRESS_TIMEOUT_NANOS = 1_000_000_000L;
 
-    /** A complaint of the coordinator reaches it through another member, and both wait before they act. It must not lapse meanwhile. */
+    /**
+     * A complaint of the coordinator reaches it through another member, and both wait before they act. It must not
+     * lapse meanwhile.
+     */
     private static final long COMPLAINT_NANOS = 2 * MemberStatus.TIMEOUT_NANOS;
 
     private static final long RETRANSMIT_NANOS = 50_000_000L;

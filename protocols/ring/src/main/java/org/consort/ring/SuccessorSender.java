@@ -17,7 +17,9 @@ final class SuccessorSender {
     /** Sent instead of a session: the successor missed something, and wants to be asked again. */
     static final int LOST = -1;
 
-    /** No more blocks are added to a frame of this size. The successor forwards none of them before all have arrived. */
+    /**
+     * No more blocks are added to a frame of this size. The successor forwards none of them before all have arrived.
+     */
     private static final int FRAME_BYTES = 8 << 10;
 
     private final ViewLog log;

@@ -91,7 +91,10 @@ final class ViewChangeAcceptor {
         return decided && settled().isEmpty();
     }
 
-    /** The number before the cut that this member waits for, which every member of the ring covers; 0 if there is no cut. */
+    /**
+     * The number before the cut that this member waits for, which every member of the ring covers; 0 if there is no
+     * cut.
+     */
     long stableBeforeCut() {
         return pending == null ? 0 : pending.firstNumber() - 1;
     }

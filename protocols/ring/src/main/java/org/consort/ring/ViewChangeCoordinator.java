@@ -82,7 +82,10 @@ final class ViewChangeCoordinator {
         return settled;
     }
 
-    /** Rank of the member that should coordinate: the oldest one that stays in the ring. It is -1 if all members of the ring are gone. */
+    /**
+     * Rank of the member that should coordinate: the oldest one that stays in the ring. It is -1 if all members of the
+     * ring are gone.
+     */
     int candidate() {
         BitSet passedOver = withBypassed(status.gone(ring.view()));
         passedOver.or(ring.bypassed());
@@ -90,7 +93,10 @@ final class ViewChangeCoordinator {
         return oldestInRing < ring.size() ? oldestInRing : -1;
     }
 
-    /** Reports that only bypassed members are left. They are no quorum, so they don't begin a ballot that would stop the ring if it runs. */
+    /**
+     * Reports that only bypassed members are left. They are no quorum, so they don't begin a ballot that would stop the
+     * ring if it runs.
+     */
     void stallWithoutRing(long nowNanos) {
         BitSet present = status.gone(ring.view());
         present.flip(0, ring.size());
@@ -203,15 +209,18 @@ final class ViewChangeCoordinator {
     }
 
     /**
-     * Whether to wait for others after too few members could be reached. If the first ones continued without them, the state would be at these few
-     * only, until the others had received it again.
+     * Whether to wait for others after too few members could be reached. If the first ones continued without them, the
+     * state would be at these few only, until the others had received it again.
      */
     private boolean othersMayReturn(BitSet staying, long nowNanos) {
         return status.mayReturn(nowNanos)
                 && silentBeside(staying) > bypassed(nowNanos).cardinality();
     }
 
-    /** Members that want to leave have to wait for another view if the others do not outnumber the silent ones without them. */
+    /**
+     * Members that want to leave have to wait for another view if the others do not outnumber the silent ones without
+     * them.
+     */
     private boolean mayLeaveNow(BitSet answering) {
         int staying = 0;
         for (int rank = answering.nextSetBit(0); rank >= 0; rank = answering.nextSetBit(rank + 1)) {
@@ -228,8 +237,8 @@ final class ViewChangeCoordinator {
     }
 
     /**
-     * Uses reports of members that are about to be excluded only if too few members stay. Then a proposal that was accepted before may already be
-     * decided, and has to be found. The dead are no donors of blocks.
+     * Uses reports of members that are about to be excluded only if too few members stay. Then a proposal that was
+     * accepted before may already be decided, and has to be found. The dead are no donors of blocks.
      */
     private void useReports(boolean enoughStay, BitSet staying) {
         BitSet used = staying;

@@ -12,8 +12,8 @@ import org.consort.spi.protocol.ProtocolContext;
  *
  * <p>There are three watermarks over the numbers. <i>covered</i>: number and block are held here. Since a member passes
  * on only covered numbers, they are held at all ranks from the sequencer to here. <i>stable</i>: covered at the
- * stabilizer, so the block survives and may be delivered. <i>everywhere</i>: covered at the last rank, so no member
- * of the ring needs the block from here any more. Bypassed members get it from the {@link Backlog}.
+ * stabilizer, so the block survives and may be delivered. <i>everywhere</i>: covered at the last rank, so no member of
+ * the ring needs the block from here any more. Bypassed members get it from the {@link Backlog}.
  */
 final class ViewLog {
 
@@ -121,7 +121,9 @@ final class ViewLog {
         return cut.firstNumber() <= numbers.known() + 1;
     }
 
-    /** True if this member can continue from what its successor holds: nothing that the successor lacks was released. */
+    /**
+     * True if this member can continue from what its successor holds: nothing that the successor lacks was released.
+     */
     boolean canServe(long number, long[] held) {
         boolean can = ring.successorIsSequencer() || number >= numbers.forgotten();
         for (int origin = 0; origin < origins.length; origin++) {
@@ -150,8 +152,9 @@ final class ViewLog {
     }
 
     /**
-     * Takes over which blocks this member has received in the last ring, but which were not in its cut. Their origins send them first in this
-     * ring, and those of level {@code BEST_EFFORT} must not be delivered again. Only a member that was bypassed can have such blocks of others.
+     * Takes over which blocks this member has received in the last ring, but which were not in its cut. Their origins
+     * send them first in this ring, and those of level {@code BEST_EFFORT} must not be delivered again. Only a member
+     * that was bypassed can have such blocks of others.
      */
     void follow(ViewLog last) {
         for (int origin = 0; origin < origins.length; origin++) {
@@ -160,7 +163,10 @@ final class ViewLog {
         }
     }
 
-    /** Adds one of this member's own blocks from an earlier view, which has delivered it if its level is {@code BEST_EFFORT}. */
+    /**
+     * Adds one of this member's own blocks from an earlier view, which has delivered it if its level is
+     * {@code BEST_EFFORT}.
+     */
     void resume(Block block) {
         append(ring.self(), block);
         seenSeq[ring.self()] = origins[ring.self()].held();

@@ -17,7 +17,8 @@ import org.consort.spi.protocol.MemberCodec;
  * @param nextOrdinal next ordinal of the next view
  * @param members members of the next view
  * @param bypassed by rank in the next view: the members that the next ring bypasses
- * @param firstNumber the number at which {@code ranges} begin; all members of the ring know and hold everything before it
+ * @param firstNumber the number at which {@code ranges} begin; all members of the ring know and hold everything before
+ *     it
  * @param ranges the rest of the order of this view, to its end
  * @param baseSeqs by rank of the origin: the last block before {@code firstNumber}
  * @param donors by rank of the origin: rank of a member that holds its blocks up to the end

@@ -91,7 +91,10 @@ class ContactTest {
         assertTrue(status.dead(view).inContact().get(1));
     }
 
-    /** Found by the simulator (bare, seed 1838543083728185): b's own message was lost on a cut link, and its death counted. */
+    /**
+     * Found by the simulator (bare, seed 1838543083728185): b's own message was lost on a cut link, and its death
+     * counted.
+     */
     @Test
     void a_member_that_was_left_out_does_not_continue_when_the_others_have_died() {
         ProtocolSim sim = started(silent(1, 3));

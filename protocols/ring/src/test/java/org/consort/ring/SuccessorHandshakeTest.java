@@ -67,8 +67,8 @@ class SuccessorHandshakeTest {
     }
 
     /**
-     * Sends a block over a link that breaks at this time. On the next one, the successor says how many blocks of this member it has. It always has more of
-     * its own.
+     * Sends a block over a link that breaks at this time. On the next one, the successor says how many blocks of this
+     * member it has. It always has more of its own.
      */
     private void link(long untilMillis, long held) {
         log.take(0, new Block(0, Delivery.ATOMIC, 1, Slab.of(ByteBuffer.allocate(8)), 0, 8));
@@ -78,7 +78,10 @@ class SuccessorHandshakeTest {
         handshake.answered(0, new long[] {held, untilMillis}, untilMillis * MILLI);
     }
 
-    /** Found with a router that dropped only large packets. The successor answered on each new link, and the group ordered nothing. */
+    /**
+     * Found with a router that dropped only large packets. The successor answered on each new link, and the group
+     * ordered nothing.
+     */
     @Test
     void a_successor_that_answers_but_receives_nothing_is_complained_of() {
         handshake.begin(0);

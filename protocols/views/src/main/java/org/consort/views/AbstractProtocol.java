@@ -19,11 +19,11 @@ import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.transport.Channel.Offer;
 
 /**
- * A protocol that leaves only the order within one view to its subclass. It handles view changes, flow control, slabs, log
- * indexes, the retransmission timer and the end of the epoch.
+ * A protocol that leaves only the order within one view to its subclass. It handles view changes, flow control, slabs,
+ * log indexes, the retransmission timer and the end of the epoch.
  *
- * <p>The subclass takes this member's blocks from {@link #sendOwnBlocks}, and gets them into the {@link #log} of every member.
- * It must guarantee that:
+ * <p>The subclass takes this member's blocks from {@link #sendOwnBlocks}, and gets them into the {@link #log} of every
+ * member. It must guarantee that:
  *
  * <ul>
  *   <li>a number stands for the same block in all logs;
@@ -31,12 +31,12 @@ import org.consort.spi.transport.Channel.Offer;
  *   <li>a block is {@linkplain ViewLog#markStable marked stable} only when every member of the view holds it.
  * </ul>
  *
- * <p>During a view change, {@link #receive} and {@link #sendPending} are not called, and no other method may change the log. The
- * members that continue deliver the longest of their logs. The next view starts with empty logs, and with the blocks that
- * were not delivered.
+ * <p>During a view change, {@link #receive} and {@link #sendPending} are not called, and no other method may change the
+ * log. The members that continue deliver the longest of their logs. The next view starts with empty logs, and with the
+ * blocks that were not delivered.
  *
- * <p>All methods run on the group's thread, and must be deterministic, as {@link Protocol} describes. Nothing is stored on
- * disk, so such a protocol can't run a durable group.
+ * <p>All methods run on the group's thread, and must be deterministic, as {@link Protocol} describes. Nothing is stored
+ * on disk, so such a protocol can't run a durable group.
  */
 public abstract class AbstractProtocol implements Protocol {
 
@@ -88,18 +88,21 @@ public abstract class AbstractProtocol implements Protocol {
      */
     protected abstract void receive(MemberId from, ByteReader in);
 
-    /** Sends as much as the links accept. Called after each burst of other calls, and when a full link has room again. */
+    /**
+     * Sends as much as the links accept. Called after each burst of other calls, and when a full link has room again.
+     */
     protected abstract void sendPending();
 
     /**
-     * Arranges for {@link #sendPending} to repeat whatever this peer may have missed. Called when the link to it is new, and
-     * every 100 ms while blocks wait and none becomes stable: a member that has not entered the view yet drops its frames.
+     * Arranges for {@link #sendPending} to repeat whatever this peer may have missed. Called when the link to it is
+     * new, and every 100 ms while blocks wait and none becomes stable: a member that has not entered the view yet drops
+     * its frames.
      */
     protected abstract void resendTo(MemberId peer);
 
     /**
-     * Whether a block waits for this peer's acknowledgement. After 1.5 s without progress, the protocol {@linkplain
-     * ProtocolContext#complain complains} about such peers.
+     * Whether a block waits for this peer's acknowledgement. After 1.5 s without progress, the protocol
+     * {@linkplain ProtocolContext#complain complains} about such peers.
      */
     protected abstract boolean isWaitingFor(MemberId peer);
 
@@ -148,8 +151,8 @@ public abstract class AbstractProtocol implements Protocol {
     }
 
     /**
-     * Passes this member's unsent blocks to the sender, oldest first, until it returns false. The next call begins with the
-     * refused block. The sender must not mark blocks stable.
+     * Passes this member's unsent blocks to the sender, oldest first, until it returns false. The next call begins with
+     * the refused block. The sender must not mark blocks stable.
      */
     protected final void sendOwnBlocks(Predicate<BlockCopy> sender) {
         own.send(sender);

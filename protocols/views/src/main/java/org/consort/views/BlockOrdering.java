@@ -15,7 +15,9 @@ import org.consort.View;
  */
 public interface BlockOrdering {
 
-    /** Maximum size of holdings, in bytes. Two of this size do not fit into one frame, so a frame carries at most one. */
+    /**
+     * Maximum size of holdings, in bytes. Two of this size do not fit into one frame, so a frame carries at most one.
+     */
     int HOLDINGS_LIMIT_BYTES = 3 << 18;
 
     /**

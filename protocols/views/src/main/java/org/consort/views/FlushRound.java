@@ -116,7 +116,9 @@ final class FlushRound {
         return new ViewProposal(next, cut);
     }
 
-    /** Returns a new line that no other coordinator chooses: it depends on the old line, the ballot and its coordinator. */
+    /**
+     * Returns a new line that no other coordinator chooses: it depends on the old line, the ballot and its coordinator.
+     */
     private long branch(long line) {
         long mixed = line * 0x9E3779B97F4A7C15L + ballot.attempt();
         mixed = (mixed ^ mixed >>> 29) * 0xBF58476D1CE4E5B9L + self.hashCode();

@@ -2,7 +2,9 @@ package org.consort.views;
 
 import java.util.Optional;
 
-/** The kind of a frame: its first byte. The codes start at 0x60, since corrupt frames often begin with small numbers. */
+/**
+ * The kind of a frame: its first byte. The codes start at 0x60, since corrupt frames often begin with small numbers.
+ */
 enum MessageKind {
     /** A frame of the {@link BlockOrdering}. */
     ORDERING(0x60),

@@ -17,7 +17,10 @@ import org.consort.spi.protocol.GatedContext;
 final class PastViews {
 
     private static final int KEPT = 4;
-    /** Minimum time between two answers to a member. A proposal can be large, and every late frame of an old view asks for it. */
+    /**
+     * Minimum time between two answers to a member. A proposal can be large, and every late frame of an old view asks
+     * for it.
+     */
     private static final long ANSWER_NANOS = 30_000_000;
 
     private record Ending(long line, long number, ViewProposal next) {}

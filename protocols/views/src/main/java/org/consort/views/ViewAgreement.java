@@ -15,8 +15,9 @@ import org.consort.spi.protocol.GatedContext;
  * rule of {@link BlockOrdering}. It handles members that crash, stall, are wrongly suspected, join or leave.
  *
  * <p>Each instance of a protocol has one agreement and forwards these calls to it: {@link #start}, {@link #suspect},
- * {@link #crashed}, {@link #diedInContact}, {@link #admit}, {@link #leave}, {@link #deadline}, {@link #burstEnd}. All frames of the protocol
- * begin with the agreement's header: the protocol fills a {@link #frame} and reads what {@link #take} returns.
+ * {@link #crashed}, {@link #diedInContact}, {@link #admit}, {@link #leave}, {@link #deadline}, {@link #burstEnd}. All
+ * frames of the protocol begin with the agreement's header: the protocol fills a {@link #frame} and reads what
+ * {@link #take} returns.
  *
  * <p>The oldest reachable member is the coordinator. It flushes the view: all reachable members freeze and report what
  * they hold. Then it proposes the delivery cut and the next view, or repeats a proposal that one of them had accepted
@@ -181,7 +182,10 @@ public final class ViewAgreement {
         reconsider(false, nowNanos);
     }
 
-    /** A burst of calls is over. Call this while {@linkplain #isFrozen frozen}, too: a view change may be waiting for it. */
+    /**
+     * A burst of calls is over. Call this while {@linkplain #isFrozen frozen}, too: a view change may be waiting for
+     * it.
+     */
     public void burstEnd(long nowNanos) {
         if (notice.isPresent() || context.isOut()) {
             return;
@@ -353,7 +357,10 @@ public final class ViewAgreement {
         accept(now);
     }
 
-    /** Accepts the pending proposal when it is recorded which members it leaves out, so that they learn it if this member dies. */
+    /**
+     * Accepts the pending proposal when it is recorded which members it leaves out, so that they learn it if this
+     * member dies.
+     */
     private void accept(long now) {
         Optional<Proposed> received = pending.filter(one -> one.ballot().equals(promised));
         if (received.isEmpty() || !leaveOut(received.get())) {

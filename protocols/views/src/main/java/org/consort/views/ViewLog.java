@@ -6,11 +6,11 @@ import java.util.function.Consumer;
 import org.consort.spi.protocol.GatedContext;
 
 /**
- * The blocks of the current view that this member holds, in their total order. They are numbered 1, 2, 3 … without gaps. A
- * block is <em>stable</em> when every member of the view holds it. The log then delivers and forgets it.
+ * The blocks of the current view that this member holds, in their total order. They are numbered 1, 2, 3 … without
+ * gaps. A block is <em>stable</em> when every member of the view holds it. The log then delivers and forgets it.
  *
- * <p>The unstable blocks are limited to 704 KiB, because a view change sends them in one frame. Use the log only within the
- * calls that an {@link AbstractProtocol} makes to its subclass.
+ * <p>The unstable blocks are limited to 704 KiB, because a view change sends them in one frame. Use the log only within
+ * the calls that an {@link AbstractProtocol} makes to its subclass.
  */
 public final class ViewLog {
 
@@ -52,9 +52,9 @@ public final class ViewLog {
     }
 
     /**
-     * Adds a block that another member has numbered. Does nothing unless the number is {@code end() + 1} and the log has
-     * room, so acknowledge {@link #end}, not the number. There is room if this member has marked as many blocks stable as the
-     * other one.
+     * Adds a block that another member has numbered. Does nothing unless the number is {@code end() + 1} and the log
+     * has room, so acknowledge {@link #end}, not the number. There is room if this member has marked as many blocks
+     * stable as the other one.
      */
     public void accept(long number, BlockCopy block) {
         if (number == end() + 1) {
@@ -63,8 +63,8 @@ public final class ViewLog {
     }
 
     /**
-     * Delivers the blocks up to this number, except those that are delivered already. <b>Every member of the view must hold
-     * them.</b> Otherwise a view change can lose a block that was delivered.
+     * Delivers the blocks up to this number, except those that are delivered already. <b>Every member of the view must
+     * hold them.</b> Otherwise a view change can lose a block that was delivered.
      *
      * @throws IllegalArgumentException if the number is greater than {@link #end}
      */

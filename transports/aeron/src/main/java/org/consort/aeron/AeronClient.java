@@ -187,7 +187,10 @@ final class AeronClient {
                         AeronCounters.DRIVER_SENDER_POSITION_TYPE_ID, publication.registrationId());
     }
 
-    /** The counter of the furthest position from which the driver has received data of this image; negative if there is none. */
+    /**
+     * The counter of the furthest position from which the driver has received data of this image; negative if there is
+     * none.
+     */
     int arrivedCounter(Image image) {
         return live().countersReader()
                 .findByTypeIdAndRegistrationId(AeronCounters.DRIVER_RECEIVER_HWM_TYPE_ID, image.correlationId());

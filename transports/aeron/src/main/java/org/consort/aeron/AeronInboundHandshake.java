@@ -23,7 +23,10 @@ final class AeronInboundHandshake extends InboundHandshake<AeronChannel> impleme
             String address,
             Optional<LinkAuthenticator.Accepted> exchange) {
 
-        /** The size of the terms of the link's log, so that this side can check whether it has room. It is the request's extension. */
+        /**
+         * The size of the terms of the link's log, so that this side can check whether it has room. It is the request's
+         * extension.
+         */
         int termBytes() {
             return request.extension().get(0);
         }

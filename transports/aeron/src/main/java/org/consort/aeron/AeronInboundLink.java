@@ -30,7 +30,10 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
 
     /** The maximum number of messages in a row before other links are served. */
     private static final int MESSAGES_PER_TURN = 32;
-    /** After the control connection broke, data may still be on its way: the link ends when none has arrived for this long. */
+    /**
+     * After the control connection broke, data may still be on its way: the link ends when none has arrived for this
+     * long.
+     */
     private static final long DRAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private static final long SLOW_DRAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

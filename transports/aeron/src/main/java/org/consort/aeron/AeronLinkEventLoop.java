@@ -28,7 +28,10 @@ final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AeronLinkEventLoop.class);
 
-    /** The maximum number of the driver's duty cycles in a row before others are served. In each, it moves one datagram per socket. */
+    /**
+     * The maximum number of the driver's duty cycles in a row before others are served. In each, it moves one datagram
+     * per socket.
+     */
     private static final int DRIVER_CYCLES = 16;
 
     /** The maximum number of tasks in a row before the links are served again. */

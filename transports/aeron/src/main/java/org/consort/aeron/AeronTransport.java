@@ -13,7 +13,10 @@ import org.consort.spi.transport.Transport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The Aeron transport of this node: one port, one media driver, a few event loops, and the groups that are distributed over them. */
+/**
+ * The Aeron transport of this node: one port, one media driver, a few event loops, and the groups that are distributed
+ * over them.
+ */
 final class AeronTransport implements Transport {
 
     static final String TYPE = "aeron";

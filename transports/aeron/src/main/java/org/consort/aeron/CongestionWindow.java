@@ -4,8 +4,9 @@ import io.aeron.driver.CongestionControl;
 import java.net.InetSocketAddress;
 
 /**
- * A receiver's window that is halved at each loss, and then grows slowly. Aeron repairs one gap per round trip, so a sender that keeps a link's queue
- * overflowing stalls its stream for seconds. Unlike Aeron's CUBIC, it begins with the full window, and so costs nothing where nothing is lost.
+ * A receiver's window that is halved at each loss, and then grows slowly. Aeron repairs one gap per round trip, so a
+ * sender that keeps a link's queue overflowing stalls its stream for seconds. Unlike Aeron's CUBIC, it begins with the
+ * full window, and so costs nothing where nothing is lost.
  */
 final class CongestionWindow implements CongestionControl {
 

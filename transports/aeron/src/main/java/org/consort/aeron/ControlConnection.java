@@ -30,7 +30,10 @@ final class ControlConnection {
         /** The connection is established. */
         void connected();
 
-        /** Bytes were received, from the buffer's position to its limit. Bytes that are not read are passed again, with those that follow. */
+        /**
+         * Bytes were received, from the buffer's position to its limit. Bytes that are not read are passed again, with
+         * those that follow.
+         */
         void onData(ByteBuffer in);
 
         /** The connection broke, at the other end or in between. It is closed, and no further call follows. */
@@ -131,7 +134,10 @@ final class ControlConnection {
         }
     }
 
-    /** Sends a handshake message. Returns false if it could not be sent at once, which does not happen on an idle connection. */
+    /**
+     * Sends a handshake message. Returns false if it could not be sent at once, which does not happen on an idle
+     * connection.
+     */
     boolean send(byte[] message) {
         return write(ByteBuffer.wrap(message));
     }
@@ -146,7 +152,10 @@ final class ControlConnection {
         }
     }
 
-    /** Sends a control byte. If there is no room for it, it is dropped: the peer then has enough control bytes left to read. */
+    /**
+     * Sends a control byte. If there is no room for it, it is dropped: the peer then has enough control bytes left to
+     * read.
+     */
     void send(byte one) {
         word.put(0, one).clear();
         write(word);

@@ -5,8 +5,8 @@ import org.consort.links.handshake.HandshakeResponse;
 import org.consort.spi.MalformedException;
 
 /**
- * The Aeron stream that carries a link's data. The receiver draws both ids, so that data of an older link is not taken for that of the new one. It is
- * the extension of a response that grants a link.
+ * The Aeron stream that carries a link's data. The receiver draws both ids, so that data of an older link is not taken
+ * for that of the new one. It is the extension of a response that grants a link.
  *
  * @param port UDP port
  */

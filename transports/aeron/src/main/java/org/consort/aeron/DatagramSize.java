@@ -8,7 +8,10 @@ import java.nio.ByteOrder;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 
-/** Decides how large datagrams are: large on loopback, so that there are few of them, and on a network so small that none is fragmented. */
+/**
+ * Decides how large datagrams are: large on loopback, so that there are few of them, and on a network so small that
+ * none is fragmented.
+ */
 final class DatagramSize {
 
     static final int MIN_BYTES = 1408;

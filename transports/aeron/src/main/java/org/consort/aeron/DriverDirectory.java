@@ -27,8 +27,8 @@ import org.consort.links.NetworkErrors;
  * The folder of one embedded driver. It is created for the driver, locked while this process runs, and removed with the
  * driver. Folders that killed processes left behind are recognised by their locks, which nobody holds, and removed.
  *
- * <p>The driver's folder is in one that only this user may enter. Other users can create files next to that one, but can't put links into it, through which
- * files elsewhere would be removed.
+ * <p>The driver's folder is in one that only this user may enter. Other users can create files next to that one, but
+ * can't put links into it, through which files elsewhere would be removed.
  */
 final class DriverDirectory implements AutoCloseable {
 
@@ -58,7 +58,10 @@ final class DriverDirectory implements AutoCloseable {
         this.lock = lock;
     }
 
-    /** The folder that contains the folders of drivers: the one in the settings, or shared memory, or the one for temporary files. */
+    /**
+     * The folder that contains the folders of drivers: the one in the settings, or shared memory, or the one for
+     * temporary files.
+     */
     static Path parent(String configured) {
         if (!configured.isEmpty()) {
             return Path.of(configured);
@@ -132,7 +135,9 @@ final class DriverDirectory implements AutoCloseable {
         return lockFile.resolveSibling(name.substring(0, name.length() - LOCK.length()));
     }
 
-    /** Reads the attributes in one step: another user can swap what has this name at any time, unless it is this user's. */
+    /**
+     * Reads the attributes in one step: another user can swap what has this name at any time, unless it is this user's.
+     */
     private static boolean isPrivate(Path folder, UserPrincipal user) throws IOException {
         if (!hasPermissions(folder)) {
             return Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS) && isOwn(folder, user);

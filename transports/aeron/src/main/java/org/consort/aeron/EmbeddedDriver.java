@@ -137,7 +137,10 @@ final class EmbeddedDriver implements AutoCloseable {
         return running != null;
     }
 
-    /** Runs one duty cycle of the driver, unless another thread is doing so or the driver runs by itself. Returns the amount of work done. */
+    /**
+     * Runs one duty cycle of the driver, unless another thread is doing so or the driver runs by itself. Returns the
+     * amount of work done.
+     */
     int doWork() {
         if (!isInvoked() || !invoking.compareAndSet(false, true)) {
             return 0;

@@ -23,7 +23,10 @@ final class EventLoops {
         this.endpoint = endpoint;
     }
 
-    /** An event loop without groups, which is started if the setting allows one more; otherwise the one with the fewest groups. */
+    /**
+     * An event loop without groups, which is started if the setting allows one more; otherwise the one with the fewest
+     * groups.
+     */
     synchronized AeronLinkEventLoop acquire() {
         AeronLinkEventLoop best = null;
         for (AeronLinkEventLoop loop : loops) {
@@ -72,7 +75,10 @@ final class EventLoops {
         return List.copyOf(threads);
     }
 
-    /** Stops all threads and waits for them. Only then may the driver close: a thread that still polls would read memory that is no longer mapped. */
+    /**
+     * Stops all threads and waits for them. Only then may the driver close: a thread that still polls would read memory
+     * that is no longer mapped.
+     */
     void close() {
         LoopThreads.join(stopAll());
     }

@@ -7,7 +7,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.consort.spi.Slab;
 
-/** A pool of memory for received frames. A buffer is reused when its last holder has released it, which may be on another thread. */
+/**
+ * A pool of memory for received frames. A buffer is reused when its last holder has released it, which may be on
+ * another thread.
+ */
 final class ReceiveBuffers {
 
     private static final int KEPT = 32;

@@ -4,7 +4,10 @@ import java.nio.ByteOrder;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** The bytes that wait to be written to a link's log, in their order: the small frames of a burst, and data for which the log has no room. */
+/**
+ * The bytes that wait to be written to a link's log, in their order: the small frames of a burst, and data for which
+ * the log has no room.
+ */
 final class SendQueue {
 
     private static final int DEFAULT_BYTES = 128 * 1024;

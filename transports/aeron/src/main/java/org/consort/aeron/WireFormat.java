@@ -9,7 +9,10 @@ final class WireFormat {
     static final HandshakeFraming HANDSHAKE = new HandshakeFraming(0x4e525343, 0x4d525343, 1, 0);
 
     static final int LENGTH_BYTES = 4;
-    /** In the data stream, in place of a frame's length: nothing follows, and the port may close while the process still runs. */
+    /**
+     * In the data stream, in place of a frame's length: nothing follows, and the port may close while the process still
+     * runs.
+     */
     static final int GOODBYE = 0x80000001;
 
     /** On the control connection: data is on its way, wake up. */

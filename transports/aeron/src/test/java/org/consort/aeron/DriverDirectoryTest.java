@@ -97,7 +97,10 @@ class DriverDirectoryTest {
         assertTrue(Files.exists(file));
     }
 
-    /** A process was killed after it had removed its folder. Another user moves a folder to that name between the check and the removal. */
+    /**
+     * A process was killed after it had removed its folder. Another user moves a folder to that name between the check
+     * and the removal.
+     */
     @Test
     void a_folder_that_appears_beside_a_leftover_lock_is_not_removed() throws Exception {
         Path away = Files.createDirectory(parent.resolve("away"));
@@ -141,7 +144,10 @@ class DriverDirectoryTest {
                 Files.createDirectory(parent.resolve("consort-aeron-1")), PosixFilePermissions.fromString("rwx------"));
     }
 
-    /** Found under load: when a process checked its own lock, that released the lock, and the next process removed the folder of a running driver. */
+    /**
+     * Found under load: when a process checked its own lock, that released the lock, and the next process removed the
+     * folder of a running driver.
+     */
     @Test
     void another_process_removes_what_is_left_behind_and_nothing_that_is_in_use() throws Exception {
         DriverDirectory one = DriverDirectory.make(parent, 1);

@@ -18,7 +18,9 @@ import org.consort.testkit.transport.RecordingHandler;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A media driver that fails takes the links with it, not the node: the links are up again as soon as there is a driver. */
+/**
+ * A media driver that fails takes the links with it, not the node: the links are up again as soon as there is a driver.
+ */
 class DriverLossTest {
 
     private static final MemberId A = new MemberId("a", 1);

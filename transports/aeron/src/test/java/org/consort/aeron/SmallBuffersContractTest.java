@@ -6,7 +6,10 @@ import org.consort.spi.transport.Transport;
 import org.consort.testkit.transport.TransportContract;
 import org.junit.jupiter.api.Tag;
 
-/** The contract with buffers so small that nearly every frame is split, moved, needs a larger one or waits for room in the log. */
+/**
+ * The contract with buffers so small that nearly every frame is split, moved, needs a larger one or waits for room in
+ * the log.
+ */
 @Tag("full")
 class SmallBuffersContractTest extends TransportContract {
 

@@ -67,7 +67,10 @@ class WireAttackTest {
     private UdpProxy proxy;
     private int said;
 
-    /** The proxies have the victim's port, at another address of the loopback network: so the handshake need not be changed. */
+    /**
+     * The proxies have the victim's port, at another address of the loopback network: so the handshake need not be
+     * changed.
+     */
     @BeforeEach
     void listen() throws IOException {
         int port = Endpoint.parse(victim.address()).orElseThrow().port();

@@ -5,7 +5,10 @@ import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 
-/** One attempt to reach the node at an address: connect, send the handshake and read the response, all within one timeout. */
+/**
+ * One attempt to reach the node at an address: connect, send the handshake and read the response, all within one
+ * timeout.
+ */
 public interface DialAttempt {
 
     /** Starts the attempt. The outcome may be called before this returns. */
@@ -19,7 +22,10 @@ public interface DialAttempt {
     /** Cancels the attempt. The outcome is not called. */
     void cancel();
 
-    /** The result of the attempt. {@link #onAccepted} or {@link #failed} is called, once and on the loop, unless the attempt was cancelled. */
+    /**
+     * The result of the attempt. {@link #onAccepted} or {@link #failed} is called, once and on the loop, unless the
+     * attempt was cancelled.
+     */
     interface Outcome {
         /** The address is resolved, and the attempt starts to connect. */
         default void connecting(InetSocketAddress to) {}

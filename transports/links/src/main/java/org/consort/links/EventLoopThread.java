@@ -5,8 +5,8 @@ import org.consort.spi.transport.GroupThread;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents an event loop as the thread of one group. Tasks go straight to the loop, and one
- * {@link Work#burstEnd} follows everything that the loop does for the group in one iteration.
+ * Presents an event loop as the thread of one group. Tasks go straight to the loop, and one {@link Work#burstEnd}
+ * follows everything that the loop does for the group in one iteration.
  */
 final class EventLoopThread implements GroupThread {
 
@@ -56,7 +56,10 @@ final class EventLoopThread implements GroupThread {
         work.abandon();
     }
 
-    /** Rejects new tasks from now on: a task that submits itself again would keep the loop from ending. Callable from any thread. */
+    /**
+     * Rejects new tasks from now on: a task that submits itself again would keep the loop from ending. Callable from
+     * any thread.
+     */
     void stop() {
         stopped = true;
     }
@@ -81,7 +84,10 @@ final class EventLoopThread implements GroupThread {
         }
     }
 
-    /** Must be called after any work for the group. Calls {@link Work#burstEnd} once, at the end of the loop's iteration. */
+    /**
+     * Must be called after any work for the group. Calls {@link Work#burstEnd} once, at the end of the loop's
+     * iteration.
+     */
     void scheduleBurstEnd() {
         if (!burstOpen) {
             burstOpen = true;

@@ -95,7 +95,10 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
      */
     protected abstract byte[] frameReport(CrashReport report);
 
-    /** No later channel may get this channel's event loop, and closing the transport must not wait for it. Runs on another thread. */
+    /**
+     * No later channel may get this channel's event loop, and closing the transport must not wait for it. Runs on
+     * another thread.
+     */
     protected abstract void retireLoop();
 
     /** Runs first on the channel's thread, right before the handler's first call. */
@@ -298,7 +301,10 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
         return REPORT_LIMIT_BYTES + (request.authenticator().isPresent() ? LinkAuthenticator.TOKEN_LIMIT : 0);
     }
 
-    /** Hands a crash report to the group. Returns false if it is too long, or if there are too many. Callable from any thread. */
+    /**
+     * Hands a crash report to the group. Returns false if it is too long, or if there are too many. Callable from any
+     * thread.
+     */
     final boolean accept(CrashReport report) {
         return report.content().length <= reportLimitBytes() && reports.offer(report);
     }
@@ -343,7 +349,10 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
         peerOf(link.from()).inboundUp(link);
     }
 
-    /** A later incarnation of a member has dialled this node. Dials the earlier ones: what answers there proves them dead, or alive. */
+    /**
+     * A later incarnation of a member has dialled this node. Dials the earlier ones: what answers there proves them
+     * dead, or alive.
+     */
     protected final void proveOlderIncarnations(MemberId later) {
         for (LinkPeer peer : peers.values()) {
             Reconnector reconnector = peer.reconnector();

@@ -32,7 +32,9 @@ final class GuardedHandler implements ChannelHandler {
         open = false;
     }
 
-    /** Runs a task or a handler call. Every exception ends here, so that a bug affects its group and not the event loop. */
+    /**
+     * Runs a task or a handler call. Every exception ends here, so that a bug affects its group and not the event loop.
+     */
     void guard(Runnable call) {
         try {
             call.run();
@@ -123,7 +125,10 @@ final class GuardedHandler implements ChannelHandler {
         call(() -> handler.reported(peer, content));
     }
 
-    /** Calls that follow a crash, often the first of their kind. No lambda here: linking one would delay the surviving members. */
+    /**
+     * Calls that follow a crash, often the first of their kind. No lambda here: linking one would delay the surviving
+     * members.
+     */
     private void lost(MemberId peer, String why, @Nullable CrashEvidence evidence, boolean inbound) {
         if (!open) {
             return;

@@ -32,13 +32,21 @@ public interface InboundLink {
     /** The member at the other end. */
     MemberId from();
 
-    /** Counts how often data was received. If it is the same in a later iteration of the loop, nothing is left to read. */
+    /**
+     * Counts how often data was received. If it is the same in a later iteration of the loop, nothing is left to read.
+     */
     long reads();
 
-    /** Receives further data into memory that no delivered frame still holds. Must not be called within {@link Owner#frame}. */
+    /**
+     * Receives further data into memory that no delivered frame still holds. Must not be called within
+     * {@link Owner#frame}.
+     */
     void releaseSlabs();
 
-    /** Asks the peer to stop sending, and ignores what still arrives. The link breaks when the peer has acknowledged. The owner is not notified. */
+    /**
+     * Asks the peer to stop sending, and ignores what still arrives. The link breaks when the peer has acknowledged.
+     * The owner is not notified.
+     */
     void sendGoodbye(Runnable whenGone);
 
     /** Breaks the link without notifying the owner. */

@@ -14,8 +14,8 @@ public final class NetworkErrors {
     private NetworkErrors() {}
 
     /**
-     * Makes a text safe to log: replaces characters that are not printable, and cuts off a long text. Use it for whatever quotes a peer. For example, the
-     * JDK's errors quote parts of an invalid certificate.
+     * Makes a text safe to log: replaces characters that are not printable, and cuts off a long text. Use it for
+     * whatever quotes a peer. For example, the JDK's errors quote parts of an invalid certificate.
      */
     public static String printable(String text) {
         String cut = text.length() > TEXT_LIMIT_CHARS ? text.substring(0, TEXT_LIMIT_CHARS) + " ..." : text;

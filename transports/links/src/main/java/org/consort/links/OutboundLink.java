@@ -58,7 +58,10 @@ public interface OutboundLink {
     /** Breaks the link, and notifies the owner. */
     void breakLink(String why);
 
-    /** Like {@link #breakLink}, but resets the connection: an orderly close would wait behind the data that is stuck in it. */
+    /**
+     * Like {@link #breakLink}, but resets the connection: an orderly close would wait behind the data that is stuck in
+     * it.
+     */
     void abort(String why);
 
     /** Breaks the link without notifying the owner. Offered frames that have not been sent yet are lost. */

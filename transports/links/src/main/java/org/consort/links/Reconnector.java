@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
 
     private static final long[] QUICK_MILLIS = {1, 2, 4, 8, 16};
-    /** If more links than this in a row break soon after they came up, quick dialling stops: the cause may be permanent. */
+    /**
+     * If more links than this in a row break soon after they came up, quick dialling stops: the cause may be permanent.
+     */
     private static final int SHORT_LIVED_LINKS_LIMIT = 3;
 
     /** Receives the link's events. Called on the loop, never from within a method of the reconnector. */

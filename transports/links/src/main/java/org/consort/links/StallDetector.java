@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A link is stalled if data was sent and the peer reports no progress. The detector then sends probes: connections
  * that are closed as soon as they are established. The peer's kernel answers them even if its process is paused, and a
  * slow network answers them late but in order. In both cases the link stays. It is given up if probes are lost, or if
- * the stall outlasts {@link #ANSWER_LIMIT} answers: a path that drops only large packets looks like a paused peer forever.
+ * the stall outlasts {@link #ANSWER_LIMIT} answers: a path that drops only large packets looks like a paused peer
+ * forever.
  *
  * <p>Time is counted in probes, so a pause of this process does not count against the peer.
  */
@@ -74,8 +75,8 @@ final class StallDetector {
     }
 
     /**
-     * The peer has reported progress. After a network failure, the first report may be an old one that was retransmitted,
-     * so it takes a second one to end the stall.
+     * The peer has reported progress. After a network failure, the first report may be an old one that was
+     * retransmitted, so it takes a second one to end the stall.
      */
     void progressed() {
         if (probes.size() < LOST_LIMIT || (progressAt > 0 && progressAt < probes.size())) {

@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the transport of one configuration open, and registered as a service whose properties contain its name and its address. If a version of the
- * configuration is invalid, or its transport can't open, the previous one keeps running, and {@code status} reports why. Thread-safe.
+ * Keeps the transport of one configuration open, and registered as a service whose properties contain its name and its
+ * address. If a version of the configuration is invalid, or its transport can't open, the previous one keeps running,
+ * and {@code status} reports why. Thread-safe.
  */
 public final class TransportService implements AutoCloseable {
 
@@ -43,7 +44,8 @@ public final class TransportService implements AutoCloseable {
     private record Running(Version version, Transport transport, ServiceRegistration<Transport> service) {}
 
     /**
-     * A version that has failed in the place of the running one. Each such attempt pauses the groups, so later ones leave the running transport open.
+     * A version that has failed in the place of the running one. Each such attempt pauses the groups, so later ones
+     * leave the running transport open.
      *
      * @param isExposed whether it has opened, but would have exposed a group
      */

@@ -8,7 +8,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 
-/** Runs a TLS handshake of the node with itself, in memory. The first one of a process takes a hundred times as long as later ones. */
+/**
+ * Runs a TLS handshake of the node with itself, in memory. The first one of a process takes a hundred times as long as
+ * later ones.
+ */
 final class HandshakeWarmup {
 
     /** A handshake takes about 20 turns. One that needs more than this never completes. */

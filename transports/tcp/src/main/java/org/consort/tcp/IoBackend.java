@@ -50,7 +50,10 @@ enum IoBackend {
         return NIO;
     }
 
-    /** Creates an event loop. Netty 4.1 has them only in groups, so there its global executor outlives the loop by a second. */
+    /**
+     * Creates an event loop. Netty 4.1 has them only in groups, so there its global executor outlives the loop by a
+     * second.
+     */
     @SuppressWarnings("deprecation") // Since Netty 4.2.
     EventLoop newLoop(ThreadFactory threads) {
         if (load("io.netty.channel.SingleThreadIoEventLoop")) {
@@ -76,7 +79,10 @@ enum IoBackend {
         static EventLoop newLoop(IoBackend io, ThreadFactory threads) {
             return new SingleThreadIoEventLoop(
                     null, threads, io == EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory()) {
-                /** Netty ends a loop for good if it has no memory to log an exception, as while another thread fills the heap. */
+                /**
+                 * Netty ends a loop for good if it has no memory to log an exception, as while another thread fills the
+                 * heap.
+                 */
                 @Override
                 protected void run() {
                     while (true) {

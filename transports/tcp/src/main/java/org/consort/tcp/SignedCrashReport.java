@@ -12,8 +12,8 @@ import org.consort.spi.transport.LinkAuthenticator.Denied;
 
 /**
  * A crash report as nodes with TLS send and accept it: signed with the certificate of the member that has ended. The
- * process that delivers it has no certificate, so it can't use TLS. The body of the message is
- * {@code type 1 | length of the report 2 | report | certificates and signature}.
+ * process that delivers it has no certificate, so it can't use TLS. The body of the message is {@code type 1 | length
+ * of the report 2 | report | certificates and signature}.
  */
 final class SignedCrashReport {
 

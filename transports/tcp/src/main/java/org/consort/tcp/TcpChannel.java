@@ -81,7 +81,10 @@ final class TcpChannel extends GroupChannel {
         loops.replace(events);
     }
 
-    /** Adds a link that another member dialled. Its request has been checked, and its connection is on this event loop now. */
+    /**
+     * Adds a link that another member dialled. Its request has been checked, and its connection is on this event loop
+     * now.
+     */
     void admit(AcceptedConnection accepted, HandshakeRequest request) {
         if (isClosed()) {
             accepted.refuse(Rejection.late());

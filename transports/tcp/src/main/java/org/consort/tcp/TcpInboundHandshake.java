@@ -63,8 +63,8 @@ final class TcpInboundHandshake extends InboundHandshake<TcpChannel> {
     }
 
     /**
-     * With TLS, the connection's certificate must belong to the member that sent the request. If it does not, the response reveals nothing about the
-     * group, not even whether this node is in it.
+     * With TLS, the connection's certificate must belong to the member that sent the request. If it does not, the
+     * response reveals nothing about the group, not even whether this node is in it.
      */
     @Override
     protected boolean check(HandshakeRequest request) {
@@ -106,7 +106,10 @@ final class TcpInboundHandshake extends InboundHandshake<TcpChannel> {
         return tls.isPresent() ? SignedCrashReport.verify(tls.get().identity(), body) : super.decodeReport(body);
     }
 
-    /** Moves the connection from the listener's event loop to the group's. Nothing is read in between: the peer waits for the response. */
+    /**
+     * Moves the connection from the listener's event loop to the group's. Nothing is read in between: the peer waits
+     * for the response.
+     */
     @Override
     protected void link(TcpChannel group, HandshakeRequest request, Optional<LinkAuthenticator.Accepted> exchange) {
         channel.config().setAutoRead(false).setAllocator(accepted.context().memory());
@@ -174,7 +177,10 @@ final class TcpInboundHandshake extends InboundHandshake<TcpChannel> {
             }
         }
 
-        /** Handles a TLS handshake that failed. If the connection closed in the middle of it, {@link #channelInactive} counts it. */
+        /**
+         * Handles a TLS handshake that failed. If the connection closed in the middle of it, {@link #channelInactive}
+         * counts it.
+         */
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (!isDone()

@@ -85,7 +85,10 @@ final class Tls {
         }
     }
 
-    /** Reloads files that have changed. If they can't be read, perhaps because they are being written, the next call tries again. */
+    /**
+     * Reloads files that have changed. If they can't be read, perhaps because they are being written, the next call
+     * tries again.
+     */
     void renew() {
         if (files.stamp().equals(contexts.stamp)) {
             return;

@@ -2,7 +2,9 @@ package org.consort.tcp;
 
 import io.netty.buffer.PooledByteBufAllocator;
 
-/** The buffer pool of a transport. Each transport has its own, so that no memory remains allocated after it has closed. */
+/**
+ * The buffer pool of a transport. Each transport has its own, so that no memory remains allocated after it has closed.
+ */
 final class TransportAllocator {
 
     private static final int PAGE_BYTES = 8192;

@@ -33,7 +33,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An attacker on the network between members of a protected group, or one that dials them, learns nothing and does no lasting harm to a link. */
+/**
+ * An attacker on the network between members of a protected group, or one that dials them, learns nothing and does no
+ * lasting harm to a link.
+ */
 @Tag("full")
 class SecureLinkAttackTest {
 

@@ -16,7 +16,10 @@ import org.consort.spi.model.Model;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 
-/** The model of one group. It is also the API object, and passes each call to the state machine of the current incarnation. */
+/**
+ * The model of one group. It is also the API object, and passes each call to the state machine of the current
+ * incarnation.
+ */
 final class CollectivesModel implements Model, Collectives {
 
     private final Group group;

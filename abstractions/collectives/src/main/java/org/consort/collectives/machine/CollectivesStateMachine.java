@@ -23,7 +23,10 @@ import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachineContext;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the commands in the log to the group's communicators, and passes the decisions on to this node's participants. Group's thread. */
+/**
+ * Applies the commands in the log to the group's communicators, and passes the decisions on to this node's
+ * participants. Group's thread.
+ */
 final class CollectivesStateMachine extends ModelStateMachine<TreeMap<String, CommunicatorState>> {
 
     private static final int COMMUNICATOR_LIMIT = 1024;

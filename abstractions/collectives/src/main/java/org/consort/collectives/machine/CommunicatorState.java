@@ -27,8 +27,8 @@ import org.consort.spi.MalformedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state of one communicator. Every decision is made here, at a position of the log, and so is the same at all members: who has which
- * rank, and whether an operation completes or fails. Group's thread.
+ * The replicated state of one communicator. Every decision is made here, at a position of the log, and so is the same
+ * at all members: who has which rank, and whether an operation completes or fails. Group's thread.
  */
 final class CommunicatorState {
 

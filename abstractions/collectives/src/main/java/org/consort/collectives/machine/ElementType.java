@@ -12,7 +12,9 @@ import java.nio.ShortBuffer;
 import org.consort.collectives.Communicator;
 import org.consort.collectives.Reduction;
 
-/** The type of the elements of an operation's data. Between members, data is an array of bytes in little-endian order. */
+/**
+ * The type of the elements of an operation's data. Between members, data is an array of bytes in little-endian order.
+ */
 enum ElementType {
     BYTE(Byte.BYTES, byte.class, ByteBuffer.class),
     SHORT(Short.BYTES, short.class, ShortBuffer.class),
@@ -96,7 +98,10 @@ enum ElementType {
         }
     }
 
-    /** Combines the elements of an operand with those of a target, from an offset in bytes, and stores the results there. */
+    /**
+     * Combines the elements of an operand with those of a target, from an offset in bytes, and stores the results
+     * there.
+     */
     void combine(Reduction reduction, ByteBuffer operand, byte[] target, int offset) {
         ByteBuffer a = operand.slice().order(ByteOrder.LITTLE_ENDIAN);
         ByteBuffer b = ByteBuffer.wrap(target, offset, a.remaining()).slice().order(ByteOrder.LITTLE_ENDIAN);

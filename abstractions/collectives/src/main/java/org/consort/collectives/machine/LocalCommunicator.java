@@ -20,7 +20,10 @@ import org.consort.collectives.machine.Operation.Kind;
 import org.consort.spi.ValueFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link Communicator} that the application holds. It checks and copies the arguments on the caller's thread, and hands each call to its participant. */
+/**
+ * The {@link Communicator} that the application holds. It checks and copies the arguments on the caller's thread, and
+ * hands each call to its participant.
+ */
 final class LocalCommunicator implements Communicator {
 
     private static final int CALL_LIMIT = 1024;

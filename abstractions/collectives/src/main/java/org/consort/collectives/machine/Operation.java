@@ -62,7 +62,8 @@ record Operation(Kind kind, ElementType type, Reduction reduction, int root) {
     }
 
     /**
-     * Computes a member's result from the data of all. A result is a list of arrays: one for each rank if the operation gathers, and otherwise one.
+     * Computes a member's result from the data of all. A result is a list of arrays: one for each rank if the operation
+     * gathers, and otherwise one.
      *
      * @param all by rank; empty for a blank rank
      */

@@ -42,7 +42,10 @@ final class Participant {
     /** Null before the first start. */
     private @Nullable LocalCommunicator current;
 
-    /** Stays reachable after a recovery, because the host has only a weak reference with which to close it when its bundle stops. */
+    /**
+     * Stays reachable after a recovery, because the host has only a weak reference with which to close it when its
+     * bundle stops.
+     */
     private @Nullable LocalCommunicator first;
 
     /** The caller of {@code join} or {@code recover}. */
@@ -211,7 +214,9 @@ final class Participant {
 
     // ---- the data of large operations
 
-    /** A sender starts only after this member's call is in the log, so a chunk is never ahead of the current operation. */
+    /**
+     * A sender starts only after this member's call is in the log, so a chunk is never ahead of the current operation.
+     */
     void received(ByteReader chunk) {
         if (current == null
                 || calls.isEmpty()

@@ -29,10 +29,11 @@ import org.consort.spi.ValueFuture;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * This member's side of its communicators: it sends their commands to the log in order, and routes decisions and direct messages to them.
+ * This member's side of its communicators: it sends their commands to the log in order, and routes decisions and direct
+ * messages to them.
  *
- * <p>Everything local runs on the callback thread, so that it needs no locks and does not delay the group's thread. Methods that other threads call say
- * so, and only hand over a task.
+ * <p>Everything local runs on the callback thread, so that it needs no locks and does not delay the group's thread.
+ * Methods that other threads call say so, and only hand over a task.
  */
 final class Participants implements CommunicatorState.Events {
 

@@ -16,12 +16,14 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * Moves the data of one large operation between the members, in chunks. Each chunk travels on its own, so all links work at the same time.
+ * Moves the data of one large operation between the members, in chunks. Each chunk travels on its own, so all links
+ * work at the same time.
  *
- * <p>With n members, a chunk makes n - 1 hops around the ring. In a reduction, each member combines it with its own data on the way. For
- * {@code allReduce}, the chunks start at different members, and make another n - 1 hops to distribute the result. So a member sends less than twice
- * its data, however many members there are (Patarasuk and Yuan, 2009). {@code gather} and {@code scatter} send directly, since the root's link limits
- * them anyway. Callback thread.
+ * <p>With n members, a chunk makes n - 1 hops around the ring. In a reduction, each member combines it with its own
+ * data on the way. For {@code allReduce}, the chunks start at different members, and make another n - 1 hops to
+ * distribute the result. So a member sends less than twice its data, however many members there are (Patarasuk and
+ * Yuan, 2009). {@code gather} and {@code scatter} send directly, since the root's link limits them anyway. Callback
+ * thread.
  */
 final class RingTransfer {
 

@@ -14,8 +14,9 @@ import org.consort.collectives.Collectives;
 import org.consort.collectives.Communicator;
 
 /**
- * The example of {@code docs/guide/collectives.md}: Lloyd's algorithm for points on a line. Every member can read all points, and works on its
- * share of them. The sums are integers, so the result does not depend on how the points are shared.
+ * The example of {@code docs/guide/collectives.md}: Lloyd's algorithm for points on a line. Every member can read all
+ * points, and works on its share of them. The sums are integers, so the result does not depend on how the points are
+ * shared.
  */
 final class KMeans {
 

@@ -15,8 +15,8 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
 /**
- * A change to vote on, as the log contains it. It carries everything that its decision depends on, so members reach the same
- * decision even without a handler for its type.
+ * A change to vote on, as the log contains it. It carries everything that its decision depends on, so members reach the
+ * same decision even without a handler for its type.
  *
  * @param token identifies the call at its submitter
  * @param deterministic whether all results must be the same

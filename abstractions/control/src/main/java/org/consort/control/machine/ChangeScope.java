@@ -7,7 +7,8 @@ import java.util.Set;
  * What a change, or one of its steps, touches.
  *
  * @param type its type
- * @param resources names of the resources that it touches, in one namespace for all types; empty for everything of its type
+ * @param resources names of the resources that it touches, in one namespace for all types; empty for everything of its
+ *     type
  */
 record ChangeScope(String type, Set<String> resources) {
 

@@ -12,8 +12,8 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * How much one type has changed since its last checkpoint, and how much of the next checkpoint is in the log. The same at all members. Confined to
- * the group's thread.
+ * How much one type has changed since its last checkpoint, and how much of the next checkpoint is in the log. The same
+ * at all members. Confined to the group's thread.
  */
 final class CheckpointProgress {
 

@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Bounds the changes that a member without a handler has to keep, by writing the handlers' states to the log (ADR 23).
  *
- * <p>When a checkpoint is due, the submitter of the type's next change becomes its writer, because a submitter has a handler. It captures the state
- * before that change, and submits it chunk by chunk. If it fails or leaves, a later submitter tries again. Runs on the group's thread.
+ * <p>When a checkpoint is due, the submitter of the type's next change becomes its writer, because a submitter has a
+ * handler. It captures the state before that change, and submits it chunk by chunk. If it fails or leaves, a later
+ * submitter tries again. Runs on the group's thread.
  */
 final class Checkpoints {
 

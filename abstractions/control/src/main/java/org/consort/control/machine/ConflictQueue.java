@@ -9,7 +9,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
 
-/** Releases conflicting items in the order in which they were added, and all other items at once. Used by one thread at a time. */
+/**
+ * Releases conflicting items in the order in which they were added, and all other items at once. Used by one thread at
+ * a time.
+ */
 final class ConflictQueue<T> {
 
     private final BiPredicate<T, T> conflict;

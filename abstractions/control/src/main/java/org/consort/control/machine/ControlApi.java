@@ -161,7 +161,10 @@ final class ControlApi implements Control {
         return conclusion;
     }
 
-    /** Rejects a call that comes before the first incarnation serves. An incarnation that has ended rejects calls itself. */
+    /**
+     * Rejects a call that comes before the first incarnation serves. An incarnation that has ended rejects calls
+     * itself.
+     */
     private CompletableFuture<Outcome<Decision>> notYet() {
         return CompletableFuture.completedFuture(Model.notJoined(group));
     }

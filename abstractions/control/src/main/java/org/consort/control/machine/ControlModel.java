@@ -8,8 +8,8 @@ import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * Peer-to-peer control in one group: one API object for users, one state machine for each incarnation of the member, and a
- * {@link LocalRegistry} that connects them.
+ * Peer-to-peer control in one group: one API object for users, one state machine for each incarnation of the member,
+ * and a {@link LocalRegistry} that connects them.
  */
 final class ControlModel implements Model {
 

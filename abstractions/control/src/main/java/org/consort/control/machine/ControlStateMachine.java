@@ -31,15 +31,16 @@ import org.consort.spi.protocol.Tally;
 /**
  * Decides every change the same way at every member.
  *
- * <p>It connects three parts that run on different threads. <em>Replicated state</em>: history, members, pending changes and {@link Checkpoints}.
- * Only log events (an entry, a tally, a view) modify it, on the group's thread. <em>User code</em>: {@link HandlerRegistry}
- * runs it in the order of the log, voted handlers on worker threads; their results come back as answers. <em>Callers</em>:
- * they use {@link ControlApi} on any thread. It outlives this state machine and finds the serving one in the
- * {@link LocalRegistry}.
+ * <p>It connects three parts that run on different threads. <em>Replicated state</em>: history, members, pending
+ * changes and {@link Checkpoints}. Only log events (an entry, a tally, a view) modify it, on the group's thread.
+ * <em>User code</em>: {@link HandlerRegistry} runs it in the order of the log, voted handlers on worker threads; their
+ * results come back as answers. <em>Callers</em>: they use {@link ControlApi} on any thread. It outlives this state
+ * machine and finds the serving one in the {@link LocalRegistry}.
  *
  * <p>A change is <em>open</em> from its entry on, <em>started</em> when no earlier open change conflicts with it, and
- * <em>decided</em> by the first event after which its rule is certain: a tally, a view that loses a target, the verdict of a
- * registered function, or the expiry that any member submits when its timer fires. So every change is decided eventually.
+ * <em>decided</em> by the first event after which its rule is certain: a tally, a view that loses a target, the verdict
+ * of a registered function, or the expiry that any member submits when its timer fires. So every change is decided
+ * eventually.
  */
 final class ControlStateMachine extends ModelStateMachine<SavedState> {
 

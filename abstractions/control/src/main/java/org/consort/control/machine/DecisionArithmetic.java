@@ -15,7 +15,8 @@ final class DecisionArithmetic {
     private DecisionArithmetic() {}
 
     /**
-     * Whether to commit; empty while a missing answer can still change the verdict. Registered functions decide elsewhere.
+     * Whether to commit; empty while a missing answer can still change the verdict. Registered functions decide
+     * elsewhere.
      *
      * @param waitForAll whether to wait for all answers even if the outcome is certain
      */
@@ -32,7 +33,10 @@ final class DecisionArithmetic {
         return succeeded + open < needed ? Optional.of(false) : Optional.empty();
     }
 
-    /** Whether the answers received so far meet the rule. Always false for a registered function, which needs all answers. */
+    /**
+     * Whether the answers received so far meet the rule. Always false for a registered function, which needs all
+     * answers.
+     */
     static boolean isMet(CommitRule rule, List<Result> results) {
         return !(rule instanceof CommitRule.Named)
                 && count(results, Result.Kind.SUCCEEDED) >= needed(rule, results.size());
@@ -42,7 +46,10 @@ final class DecisionArithmetic {
         return (int) results.stream().filter(r -> r.kind() == kind).count();
     }
 
-    /** Marks the successes whose value is not the most frequent one. If several values are equally frequent, that of the oldest member counts. */
+    /**
+     * Marks the successes whose value is not the most frequent one. If several values are equally frequent, that of the
+     * oldest member counts.
+     */
     static List<Result> markDiverged(List<Result> results) {
         Map<ByteBuffer, Integer> frequency = new LinkedHashMap<>();
         results.stream()

@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Runs user code outside the group's thread. Steps whose scopes conflict run one after another, in the order in which they
- * were posted; other steps run concurrently. Lock-free: the first thread to arrive also does the bookkeeping for the threads
- * that arrive in the meantime.
+ * Runs user code outside the group's thread. Steps whose scopes conflict run one after another, in the order in which
+ * they were posted; other steps run concurrently. Lock-free: the first thread to arrive also does the bookkeeping for
+ * the threads that arrive in the meantime.
  */
 final class HandlerExecutor {
 

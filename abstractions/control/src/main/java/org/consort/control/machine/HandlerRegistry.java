@@ -23,10 +23,10 @@ import org.consort.spi.model.StateMachineContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each handler all its changes from the log, once and in order, whenever the handler is registered. Each state machine
- * has its own {@code HandlerRegistry}; the registrations themselves are in the {@link LocalRegistry}. Runs on the group's
- * thread, unless a method says otherwise. Voted handlers are called through the {@link HandlerExecutor}, inline handlers
- * directly.
+ * Gives each handler all its changes from the log, once and in order, whenever the handler is registered. Each state
+ * machine has its own {@code HandlerRegistry}; the registrations themselves are in the {@link LocalRegistry}. Runs on
+ * the group's thread, unless a method says otherwise. Voted handlers are called through the {@link HandlerExecutor},
+ * inline handlers directly.
  */
 final class HandlerRegistry {
 
@@ -39,7 +39,10 @@ final class HandlerRegistry {
     /** The keys of the slots, for other threads. */
     private final Set<String> types = ConcurrentHashMap.newKeySet();
 
-    /** The handlers that are ahead of this state machine while it replays the log. They get no calls until it has caught up. */
+    /**
+     * The handlers that are ahead of this state machine while it replays the log. They get no calls until it has caught
+     * up.
+     */
     private List<RegisteredHandler> ahead = List.of();
     /** The history that they have seen. */
     private HashChain.Tip seen = new HashChain.Tip(0, new byte[0]);
@@ -67,12 +70,18 @@ final class HandlerRegistry {
                 + " types: use fewer types, and distinguish changes by their arguments";
     }
 
-    /** Another state machine serves the handlers from now on. They prepare nothing more for this one, but still get its decisions. Any thread. */
+    /**
+     * Another state machine serves the handlers from now on. They prepare nothing more for this one, but still get its
+     * decisions. Any thread.
+     */
     void supersede() {
         superseded = true;
     }
 
-    /** This member is being ejected. The next state machine discards the handlers' state, and their queued calls. Any thread. */
+    /**
+     * This member is being ejected. The next state machine discards the handlers' state, and their queued calls. Any
+     * thread.
+     */
     void distrust() {
         distrusted = true;
     }
@@ -81,7 +90,10 @@ final class HandlerRegistry {
         return superseded && distrusted;
     }
 
-    /** Notes which handlers of the previous state machine have seen more than this one's history. Called before {@link #begin}. */
+    /**
+     * Notes which handlers of the previous state machine have seen more than this one's history. Called before
+     * {@link #begin}.
+     */
     void succeed(HandlerRegistry previous, HashChain.Tip itsTip, HashChain.Tip tip) {
         boolean wasReplaying = !previous.ahead.isEmpty();
         seen = wasReplaying ? previous.seen : itsTip;
@@ -114,7 +126,10 @@ final class HandlerRegistry {
         slot(registered.type()).detach(capture(registered));
     }
 
-    /** Attaches the handlers that were ahead. If the group's history does not contain theirs, they get the group's state. */
+    /**
+     * Attaches the handlers that were ahead. If the group's history does not contain theirs, they get the group's
+     * state.
+     */
     void endReplay() {
         List<RegisteredHandler> waiting = ahead;
         ahead = List.of();
@@ -241,7 +256,10 @@ final class HandlerRegistry {
         slots.values().forEach(slot -> slot.registered().ifPresent(this::rollBackUndecided));
     }
 
-    /** Ends every change that a handler has prepared, after its queued steps. This step runs even if an ejection discards those. */
+    /**
+     * Ends every change that a handler has prepared, after its queued steps. This step runs even if an ejection
+     * discards those.
+     */
     private void rollBackUndecided(RegisteredHandler registered) {
         if (registered.handler() instanceof InlineHandler
                 || (registry.executor().unfinished() == 0
@@ -446,7 +464,10 @@ final class HandlerRegistry {
         });
     }
 
-    /** A handler that fails where it must not has lost the group's state. The member asks to be ejected and fetches the state again. */
+    /**
+     * A handler that fails where it must not has lost the group's state. The member asks to be ejected and fetches the
+     * state again.
+     */
     private void guard(RegisteredHandler registered, Runnable step) {
         try {
             step.run();

@@ -11,12 +11,18 @@ final class HandlerSlot {
 
     private Optional<RegisteredHandler> registered = Optional.empty();
 
-    /** The last checkpoint, or the state that this member has joined with. It is kept beside a handler, which may fail to hand over. */
+    /**
+     * The last checkpoint, or the state that this member has joined with. It is kept beside a handler, which may fail
+     * to hand over.
+     */
     private Optional<CompletableFuture<byte[]>> state = Optional.empty();
 
     private final List<CommittedChange> backlog = new ArrayList<>();
 
-    /** The last snapshot of a closed handler. With it, the next one need not repeat the first {@link #handedOver} changes. */
+    /**
+     * The last snapshot of a closed handler. With it, the next one need not repeat the first {@link #handedOver}
+     * changes.
+     */
     private Optional<CompletableFuture<byte[]>> handover = Optional.empty();
 
     private int handedOver;

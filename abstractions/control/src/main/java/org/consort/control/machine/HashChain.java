@@ -18,8 +18,8 @@ import org.consort.internal.Digests;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The history as a hash chain: each link's hash covers its change, its decision and the previous link. The group's thread
- * appends, any thread reads.
+ * The history as a hash chain: each link's hash covers its change, its decision and the previous link. The group's
+ * thread appends, any thread reads.
  */
 final class HashChain {
 

@@ -27,8 +27,8 @@ final class Limits {
     static final int CORE_BYTES = 128 << 20;
 
     /**
-     * Number of waiting steps of user code beyond which a member prepares no more changes. Beyond twice this number it asks
-     * to be ejected, because it can only catch up by adopting the group's state.
+     * Number of waiting steps of user code beyond which a member prepares no more changes. Beyond twice this number it
+     * asks to be ejected, because it can only catch up by adopting the group's state.
      */
     static final int STEPS = 1 << 11;
 

@@ -22,8 +22,8 @@ import org.consort.spi.ThreadRole;
 import org.consort.spi.model.AwaitedRegistration;
 
 /**
- * What one node keeps for a group across its state machines: registered handlers and rules, callers that wait for changes,
- * and the order in which user code runs. Any thread.
+ * What one node keeps for a group across its state machines: registered handlers and rules, callers that wait for
+ * changes, and the order in which user code runs. Any thread.
  */
 final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCounters> {
 
@@ -34,7 +34,9 @@ final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCoun
     private final Map<String, DecisionFunction> decisionFunctions = new ConcurrentHashMap<>();
     private final PendingCallers<CompletableFuture<Outcome<Decision>>> callers = new PendingCallers<>();
 
-    /** For each type, a future of its last rollbacks. All versions of this bundle share the map, but not the executor. */
+    /**
+     * For each type, a future of its last rollbacks. All versions of this bundle share the map, but not the executor.
+     */
     private volatile Map<String, Object> rollbacks = new ConcurrentHashMap<>();
 
     LocalRegistry() {

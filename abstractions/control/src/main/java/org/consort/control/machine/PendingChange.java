@@ -18,7 +18,9 @@ import org.consort.control.Result;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
-/** A change between its entry and its decision. Snapshots contain its replicated part; the rest is local to this member. */
+/**
+ * A change between its entry and its decision. Snapshots contain its replicated part; the rest is local to this member.
+ */
 final class PendingChange {
 
     private final Receipt receipt;

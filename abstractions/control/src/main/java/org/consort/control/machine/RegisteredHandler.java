@@ -12,8 +12,10 @@ import org.jspecify.annotations.Nullable;
  * A handler that a user registered. Every state machine uses it until its registration is closed.
  *
  * @param used whether a state machine has given it changes or a state, which it has to forget before it serves another
- * @param prepared the changes for which it got {@code prepare}, but neither {@code commit} nor {@code rollback}, by index
- * @param released completes when {@code close} stops waiting. The owner may then clear the state, so nothing that the handler returns counts any more
+ * @param prepared the changes for which it got {@code prepare}, but neither {@code commit} nor {@code rollback}, by
+ *     index
+ * @param released completes when {@code close} stops waiting. The owner may then clear the state, so nothing that the
+ *     handler returns counts any more
  */
 record RegisteredHandler(
         String type,

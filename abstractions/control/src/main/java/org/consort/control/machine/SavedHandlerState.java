@@ -7,10 +7,11 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The state of one type's handlers at one index.
  *
- * @param state the handler's snapshot; steps of the handler that were decided before that index may have to run first. Empty
- *     if there never was a handler.
+ * @param state the handler's snapshot; steps of the handler that were decided before that index may have to run first.
+ *     Empty if there never was a handler.
  * @param backlog changes that were committed since, oldest first
- * @param fallback an older state with a longer backlog, in case the handler is closed first, or can't return its snapshot
+ * @param fallback an older state with a longer backlog, in case the handler is closed first, or can't return its
+ *     snapshot
  */
 record SavedHandlerState(
         String type,

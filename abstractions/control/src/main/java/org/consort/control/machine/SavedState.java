@@ -25,7 +25,8 @@ import org.consort.spi.MalformedException;
 /**
  * The state of the state machine at one index: history, members, pending changes, handler states. Immutable.
  *
- * <p>Serialized as the core, the state and backlog of each type, and the progress of the checkpoints. Each part is preceded by its length.
+ * <p>Serialized as the core, the state and backlog of each type, and the progress of the checkpoints. Each part is
+ * preceded by its length.
  */
 record SavedState(
         HashChain.Tip tip,

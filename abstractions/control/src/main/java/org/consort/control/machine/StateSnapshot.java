@@ -29,7 +29,10 @@ final class StateSnapshot implements Snapshot {
         saved.writeTo(out);
     }
 
-    /** Runs steps itself: if all workers are busy, or this thread is the worker (as in the simulator), waiting alone would never end. */
+    /**
+     * Runs steps itself: if all workers are busy, or this thread is the worker (as in the simulator), waiting alone
+     * would never end.
+     */
     private void help(CompletableFuture<?> states) {
         try {
             Blocking.get(states, WORKERS_FIRST_MILLIS, TimeUnit.MILLISECONDS);

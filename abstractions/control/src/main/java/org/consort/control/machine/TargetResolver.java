@@ -7,7 +7,10 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.control.Target;
 
-/** Resolves a {@link Target} to its {@link TargetState}s: oldest member first, then names that no member has, which are lost from the start. */
+/**
+ * Resolves a {@link Target} to its {@link TargetState}s: oldest member first, then names that no member has, which are
+ * lost from the start.
+ */
 final class TargetResolver {
 
     private TargetResolver() {}

@@ -22,7 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The owner of a handler clears its state as soon as {@code close} returns, as a component does when it is deactivated. */
+/**
+ * The owner of a handler clears its state as soon as {@code close} returns, as a component does when it is deactivated.
+ */
 class ClosedHandlersTest {
 
     private final TestLog log = TestLog.of("a");

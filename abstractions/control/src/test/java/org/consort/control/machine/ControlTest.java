@@ -289,7 +289,10 @@ class ControlTest {
         assertEquals("COMMITTED SUCCEEDED SUCCEEDED SUCCEEDED", summary(decide(Change.of("voted", "x"))));
     }
 
-    /** Kotlin and some libraries throw checked exceptions that no signature declares. All members once left the group for that. */
+    /**
+     * Kotlin and some libraries throw checked exceptions that no signature declares. All members once left the group
+     * for that.
+     */
     @Test
     void a_checked_exception_that_is_not_declared_is_a_failed_result() {
         log.members

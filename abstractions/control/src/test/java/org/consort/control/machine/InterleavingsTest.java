@@ -28,8 +28,9 @@ import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs everything in random order: members at their own pace, executions, partial and repeated tallies, crashes, joins, handlers
- * that come and go, checkpoints, timers. {@link TestLog} checks after each step that members have the same state at the same log position.
+ * Runs everything in random order: members at their own pace, executions, partial and repeated tallies, crashes, joins,
+ * handlers that come and go, checkpoints, timers. {@link TestLog} checks after each step that members have the same
+ * state at the same log position.
  *
  * <p>Replay one failing schedule with {@code -Dconsort.seed=N}; run more with {@code -Dconsort.scale=N}.
  */
@@ -274,7 +275,10 @@ class InterleavingsTest {
             } while (former.stream().anyMatch(TestMember::isBusy));
         }
 
-        /** Changes of members that are gone have to be decided too. Only members that have applied the whole log know them all. */
+        /**
+         * Changes of members that are gone have to be decided too. Only members that have applied the whole log know
+         * them all.
+         */
         private boolean isOpen() {
             return calls.keySet().stream().anyMatch(c -> !c.isDone())
                     || log.members.values().stream()

@@ -131,9 +131,7 @@ class RejoinTest {
             decideAt(c, Change.of("inline", "x".repeat(1_000_000)));
         }
         decide(Change.of(Recorder.LEDGER, "one"));
-        log.get("a")
-                .control()
-                .submit(Change.of(Recorder.LEDGER, "queued").decidedBy(CommitRule.any()));
+        log.get("a").control().submit(Change.of(Recorder.LEDGER, "queued").decidedBy(CommitRule.any()));
         log.members.remove("c");
         log.settle();
         while (c.position < log.events.size()) {

@@ -20,8 +20,8 @@ import org.consort.spi.protocol.Tally;
 import org.consort.testkit.abstraction.OrderedEntry;
 
 /**
- * One log and the members that follow it, each at its own pace. Whatever the pace, any two members have the same state at
- * the same log position. This is checked after every step.
+ * One log and the members that follow it, each at its own pace. Whatever the pace, any two members have the same state
+ * at the same log position. This is checked after every step.
  */
 final class TestLog {
 

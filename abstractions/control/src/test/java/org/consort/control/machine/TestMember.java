@@ -18,7 +18,10 @@ import org.consort.spi.ThreadRole;
 import org.consort.testkit.abstraction.ModelNode;
 import org.consort.testkit.abstraction.StubGroup;
 
-/** One incarnation of a member on the {@link TestLog}. Every effect goes to a queue, which the test empties in any order. */
+/**
+ * One incarnation of a member on the {@link TestLog}. Every effect goes to a queue, which the test empties in any
+ * order.
+ */
 final class TestMember extends ModelNode<ControlStateMachine> {
 
     final TestLog log;
@@ -71,7 +74,10 @@ final class TestMember extends ModelNode<ControlStateMachine> {
         return new TestMember(log, member, new Node(log, member));
     }
 
-    /** Ends this incarnation, as the host does when a view was formed without it. The node continues as the given member. */
+    /**
+     * Ends this incarnation, as the host does when a view was formed without it. The node continues as the given
+     * member.
+     */
     TestMember next(Member as) {
         stop();
         return new TestMember(log, as, node);

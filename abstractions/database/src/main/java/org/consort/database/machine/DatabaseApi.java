@@ -38,8 +38,8 @@ import org.consort.spi.ValueFuture;
 import org.consort.spi.model.Model;
 
 /**
- * The {@link Database} that users call, on any thread and across all incarnations of the member. It turns calls into log
- * entries, and responses into results.
+ * The {@link Database} that users call, on any thread and across all incarnations of the member. It turns calls into
+ * log entries, and responses into results.
  */
 final class DatabaseApi implements Database {
 
@@ -345,8 +345,8 @@ final class DatabaseApi implements Database {
     }
 
     /**
-     * Reads the state on the group's thread, once it contains everything that was acknowledged anywhere before the call.
-     * Completes on the callback thread.
+     * Reads the state on the group's thread, once it contains everything that was acknowledged anywhere before the
+     * call. Completes on the callback thread.
      */
     <T> CompletableFuture<Outcome<T>> linearizable(Function<DatabaseStateMachine, T> query) {
         Optional<DatabaseStateMachine> at = registry.serving();
@@ -400,7 +400,10 @@ final class DatabaseApi implements Database {
         return at.isEmpty() ? notYet() : submit(limit.entry(request, at.get()), reply);
     }
 
-    /** Rejects a call that comes before the first incarnation serves. An incarnation that has ended rejects calls itself. */
+    /**
+     * Rejects a call that comes before the first incarnation serves. An incarnation that has ended rejects calls
+     * itself.
+     */
     <T> CompletableFuture<Outcome<T>> notYet() {
         return CompletableFuture.completedFuture(Model.notJoined(group));
     }

@@ -34,10 +34,10 @@ import org.consort.spi.model.StateMachineContext;
 /**
  * Applies the entries of the log, the same at every member. Each request is executed completely or not at all.
  *
- * <p>Time is counted in ticks, and each tick is a log entry. As long as anything has a deadline, the oldest member submits
- * a tick 100 ms after it has submitted the last one, but not before it has applied that one. So the log's time is never faster
- * than that member's clock, it stops while nobody can write, and ordering does not slow it down. {@link ExpiringRows} makes up
- * for such stops.
+ * <p>Time is counted in ticks, and each tick is a log entry. As long as anything has a deadline, the oldest member
+ * submits a tick 100 ms after it has submitted the last one, but not before it has applied that one. So the log's time
+ * is never faster than that member's clock, it stops while nobody can write, and ordering does not slow it down.
+ * {@link ExpiringRows} makes up for such stops.
  */
 final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
 
@@ -352,7 +352,10 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         return NOTHING;
     }
 
-    /** Removes a lock or request of the sender for which no caller waits any more. Only the sender knows whether one does. */
+    /**
+     * Removes a lock or request of the sender for which no caller waits any more. Only the sender knows whether one
+     * does.
+     */
     private ByteBuffer abandon(Entry entry, ByteReader in) {
         long lock = in.getLong();
         in.atEnd();

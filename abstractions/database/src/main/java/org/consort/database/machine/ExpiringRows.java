@@ -17,8 +17,8 @@ import org.consort.spi.ByteWriter;
 /**
  * The rows that have a time to live, in the order in which they expire.
  *
- * <p>Ticks stop during an outage. Afterwards, the rows from before it age by its length. Versions are immutable, so this class keeps that age.
- * {@link OutageMeter} explains how outages are measured. Group's thread.
+ * <p>Ticks stop during an outage. Afterwards, the rows from before it age by its length. Versions are immutable, so
+ * this class keeps that age. {@link OutageMeter} explains how outages are measured. Group's thread.
  */
 final class ExpiringRows {
 
@@ -69,7 +69,10 @@ final class ExpiringRows {
                 .toList();
     }
 
-    /** When the group was last known to run, by the wall clock that is furthest ahead. Any other would make the next outage seem longer. */
+    /**
+     * When the group was last known to run, by the wall clock that is furthest ahead. Any other would make the next
+     * outage seem longer.
+     */
     long clockMillis() {
         return clockMillis;
     }

@@ -10,7 +10,9 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
-/** Encodes keys, ranges and lock handles in entries, responses and snapshots. A key begins with its length in 2 bytes. */
+/**
+ * Encodes keys, ranges and lock handles in entries, responses and snapshots. A key begins with its length in 2 bytes.
+ */
 final class Fields {
 
     private Fields() {}

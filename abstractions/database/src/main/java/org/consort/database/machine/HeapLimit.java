@@ -5,8 +5,8 @@ import org.consort.spi.MemoryShare;
 import org.consort.spi.model.MemoryBudget;
 
 /**
- * Brings the memory budget into the log. The limits for the rows and the history are replicated state, so that all members refuse the same
- * writes. If they are out of date, the next write carries the new ones.
+ * Brings the memory budget into the log. The limits for the rows and the history are replicated state, so that all
+ * members refuse the same writes. If they are out of date, the next write carries the new ones.
  *
  * @param bytes the configured limit for the rows, or {@link #FROM_BUDGET}
  */

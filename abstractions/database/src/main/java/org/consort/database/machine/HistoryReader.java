@@ -18,8 +18,8 @@ import org.consort.internal.IntervalTree;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the history for many watches, and passes each write on to those that it touches. The others cost nothing. Writes that
- * leave the history before they are read are reported as compacted. Callback thread.
+ * Reads the history for many watches, and passes each write on to those that it touches. The others cost nothing.
+ * Writes that leave the history before they are read are reported as compacted. Callback thread.
  */
 final class HistoryReader {
 
@@ -96,7 +96,10 @@ final class HistoryReader {
         }
     }
 
-    /** Reads on, but reports a limited number of writes, so that other callbacks run in between. Returns false if there may be more. */
+    /**
+     * Reads on, but reports a limited number of writes, so that other callbacks run in between. Returns false if there
+     * may be more.
+     */
     boolean read(RowStore store) {
         int reported = 0;
         while (reported < BATCH_SIZE && !watchers.isEmpty()) {

@@ -16,13 +16,19 @@ import org.consort.database.LockRequest;
 import org.consort.database.Transaction;
 import org.consort.database.TransactionContext;
 
-/** Runs transactions whose bodies read before they decide what to write. All writes of a transaction become one log entry at the end. */
+/**
+ * Runs transactions whose bodies read before they decide what to write. All writes of a transaction become one log
+ * entry at the end.
+ */
 final class InteractiveTransactions {
 
     /** How long a transaction may keep others waiting. If that was too short, its next turn is twice as long. */
     private static final Duration FIRST_TURN = Duration.ofSeconds(1);
 
-    /** Limits both a turn and the wait for it. A long queue takes a while, and transactions that leave it conflict again. */
+    /**
+     * Limits both a turn and the wait for it. A long queue takes a while, and transactions that leave it conflict
+     * again.
+     */
     private static final Duration MAX_TURN = Duration.ofSeconds(64);
 
     private final DatabaseApi api;
@@ -43,7 +49,8 @@ final class InteractiveTransactions {
     /**
      * Bodies run on worker threads; the reply completes on the callback thread.
      *
-     * @param onAbandoned runs if the reply is completed from outside as unknown, as the host does when the caller's bundle has ended
+     * @param onAbandoned runs if the reply is completed from outside as unknown, as the host does when the caller's
+     *     bundle has ended
      */
     private <T> CompletableFuture<Outcome<T>> withCallerFuture(
             Consumer<CompletableFuture<Outcome<T>>> work, Runnable onAbandoned) {
@@ -76,7 +83,8 @@ final class InteractiveTransactions {
     }
 
     /**
-     * The right of a transaction to be the next one of those that touch the same rows. Other optimistic transactions queue behind it; plain writes do not.
+     * The right of a transaction to be the next one of those that touch the same rows. Other optimistic transactions
+     * queue behind it; plain writes do not.
      *
      * @param isOver whether a commit has given it up, or found it expired
      */
@@ -118,7 +126,10 @@ final class InteractiveTransactions {
         });
     }
 
-    /** The conditions of a commit make it safe, not its turn. So if the turn has expired, the commit is submitted again without it. */
+    /**
+     * The conditions of a commit make it safe, not its turn. So if the turn has expired, the commit is submitted again
+     * without it.
+     */
     private void commit(
             Transaction.Builder commit, TransactionRecorder recorder, Turn turn, Consumer<Outcome<CommitResult>> then) {
         submit(RequestCodec.TRANSACTION, commit, reply -> {
@@ -266,7 +277,10 @@ final class InteractiveTransactions {
         });
     }
 
-    /** A read from a missing table throws in the body. It gets the same error code as a write, which fails at the commit. */
+    /**
+     * A read from a missing table throws in the body. It gets the same error code as a write, which fails at the
+     * commit.
+     */
     private static <T> Outcome<T> failure(Throwable thrown) {
         return thrown instanceof RejectedException rejected && rejected.errorCode() == DatabaseError.NO_SUCH_TABLE
                 ? rejected.outcome()

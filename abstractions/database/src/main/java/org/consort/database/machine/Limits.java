@@ -27,7 +27,10 @@ final class Limits {
     /** Maximum size of the history, in bytes. The memory budget may allow less. */
     static final long HISTORY_BYTES = 64L << 20;
 
-    /** Maximum number of rows that expire at one tick; the others wait for the next tick. The rows of a lease are never split. */
+    /**
+     * Maximum number of rows that expire at one tick; the others wait for the next tick. The rows of a lease are never
+     * split.
+     */
     static final int EXPIRED = 1 << 14;
 
     /** How much a tick advances the log's time. */
@@ -50,7 +53,10 @@ final class Limits {
 
     private Limits() {}
 
-    /** The next tick may have been submitted long ago, and the one after it as soon as that is applied. So these two may take no time. */
+    /**
+     * The next tick may have been submitted long ago, and the one after it as soon as that is applied. So these two may
+     * take no time.
+     */
     static final int INSTANT_TICKS = 2;
 
     /** The number of ticks that take at least this long. */
@@ -59,8 +65,9 @@ final class Limits {
     }
 
     /**
-     * Whether a table belongs to the distributed objects. An application that has filled the database may need a leader or a lock to clean up. So
-     * each such table has its own place, {@link #RESERVED_BYTES} and {@link #LOCKS}, which other tables can't use up.
+     * Whether a table belongs to the distributed objects. An application that has filled the database may need a leader
+     * or a lock to clean up. So each such table has its own place, {@link #RESERVED_BYTES} and {@link #LOCKS}, which
+     * other tables can't use up.
      */
     static boolean isReserved(String table) {
         return table.startsWith("objects.");

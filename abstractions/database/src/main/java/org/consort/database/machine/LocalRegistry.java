@@ -8,7 +8,10 @@ import org.consort.database.LockHandle;
 import org.consort.models.ModelRegistry;
 import org.consort.models.PendingCallers;
 
-/** What this node keeps across the incarnations of its member: the serving state machine, callers that wait for locks, and watches. Thread-safe. */
+/**
+ * What this node keeps across the incarnations of its member: the serving state machine, callers that wait for locks,
+ * and watches. Thread-safe.
+ */
 final class LocalRegistry extends ModelRegistry<DatabaseStateMachine, DatabaseCounters> {
 
     private final PendingCallers<CompletableFuture<Outcome<LockHandle>>> callers = new PendingCallers<>();
@@ -22,8 +25,8 @@ final class LocalRegistry extends ModelRegistry<DatabaseStateMachine, DatabaseCo
     }
 
     /**
-     * Called while this node reads another state. The last state stays readable until the new one is complete, unless both
-     * would take more than a quarter of the heap.
+     * Called while this node reads another state. The last state stays readable until the new one is complete, unless
+     * both would take more than a quarter of the heap.
      *
      * @param comingBytes memory that the new state takes so far
      * @param heapBytes maximum heap size of this JVM
@@ -49,7 +52,10 @@ final class LocalRegistry extends ModelRegistry<DatabaseStateMachine, DatabaseCo
         return orphans;
     }
 
-    /** The callers of large transactions. They get their results directly, because a response would be a copy of the rows. */
+    /**
+     * The callers of large transactions. They get their results directly, because a response would be a copy of the
+     * rows.
+     */
     PendingCallers<Consumer<CommitResult>> largeCallers() {
         return largeCallers;
     }

@@ -38,7 +38,10 @@ record LockScope(LockHold hold, Table table, byte[] from, Optional<byte[]> to, b
                 && (other.to.isEmpty() || Arrays.compareUnsigned(from, other.to.get()) < 0);
     }
 
-    /** True if they can't be held together: they overlap, and one of them is exclusive; scopes of one owner don't exclude each other. */
+    /**
+     * True if they can't be held together: they overlap, and one of them is exclusive; scopes of one owner don't
+     * exclude each other.
+     */
     boolean excludes(LockScope other) {
         return hold.owner() != other.hold.owner() && (exclusive || other.exclusive) && overlaps(other);
     }

@@ -4,8 +4,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The scopes of a table that are locked or waited for. They are indexed by state and mode, so a search for a holder never visits those that wait, and a
- * search for a shared scope never visits other shared scopes. Group's thread.
+ * The scopes of a table that are locked or waited for. They are indexed by state and mode, so a search for a holder
+ * never visits those that wait, and a search for a shared scope never visits other shared scopes. Group's thread.
  */
 final class LockScopes {
 

@@ -25,12 +25,12 @@ import org.consort.models.DeclinedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locks that are held or waited for, the same at every member. Requests that exclude each other are granted in the order
- * of the log. A request that would close a cycle of owners that wait for each other is refused. Only an entry can close a
- * cycle, so there is never a deadlock. Group's thread.
+ * The locks that are held or waited for, the same at every member. Requests that exclude each other are granted in the
+ * order of the log. A request that would close a cycle of owners that wait for each other is refused. Only an entry can
+ * close a cycle, so there is never a deadlock. Group's thread.
  *
- * <p>One exception to the order: a request is granted before an earlier one that waits for the request's own owner. Waiting
- * for that one would never end.
+ * <p>One exception to the order: a request is granted before an earlier one that waits for the request's own owner.
+ * Waiting for that one would never end.
  */
 final class LockTable {
 
@@ -80,7 +80,10 @@ final class LockTable {
         return line;
     }
 
-    /** A new line may use log indexes that an earlier one has used. The two sides of a partition have no order, and their lines have no time. */
+    /**
+     * A new line may use log indexes that an earlier one has used. The two sides of a partition have no order, and
+     * their lines have no time.
+     */
     void followLine(View view) {
         long base = View.startMillis(view.line()) * TOKENS_PER_MILLI;
         if (line == 0) {

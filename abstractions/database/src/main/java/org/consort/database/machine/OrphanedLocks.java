@@ -10,14 +10,17 @@ import org.consort.Outcome;
 import org.consort.database.LockHandle;
 
 /**
- * Releases locks that this member holds or waits for, but that no caller needs any more. Nobody else would ever
- * release them. Thread-safe.
+ * Releases locks that this member holds or waits for, but that no caller needs any more. Nobody else would ever release
+ * them. Thread-safe.
  */
 final class OrphanedLocks {
 
     private final LocalRegistry registry;
 
-    /** The futures of waiting requests. If one completes while it is here, its caller has given up, even if it has a value. */
+    /**
+     * The futures of waiting requests. If one completes while it is here, its caller has given up, even if it has a
+     * value.
+     */
     private final Set<CompletableFuture<?>> unanswered = ConcurrentHashMap.newKeySet();
 
     OrphanedLocks(LocalRegistry registry) {
@@ -48,8 +51,8 @@ final class OrphanedLocks {
 
     /**
      * A state machine starts to serve. If its state has waiting requests of this same member, they are from before the
-     * bundle was updated, and their callers already got the reply {@code Unknown}. Bodies of transactions that held locks
-     * are gone too.
+     * bundle was updated, and their callers already got the reply {@code Unknown}. Bodies of transactions that held
+     * locks are gone too.
      */
     void begin(Collection<LockHold> holds, MemberId self) {
         for (LockHold hold : holds) {

@@ -7,8 +7,8 @@ import org.consort.spi.MalformedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the work of one transaction, because the group waits for it. All members must count the same, so versions
- * that have left the history are free: members differ in how long they keep those.
+ * Limits the work of one transaction, because the group waits for it. All members must count the same, so versions that
+ * have left the history are free: members differ in how long they keep those.
  */
 final class RowBudget {
 
@@ -59,7 +59,10 @@ final class RowBudget {
         }
     }
 
-    /** Returns the row at a revision, or null if there is none. Counts it, and the later versions and deletions on the way. */
+    /**
+     * Returns the row at a revision, or null if there is none. Counts it, and the later versions and deletions on the
+     * way.
+     */
     @Nullable
     RowVersion rowAt(RowVersions versions, long revision) {
         RowVersion version = versions.head;

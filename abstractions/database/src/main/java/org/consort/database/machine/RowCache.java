@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the rows that were looked up last, by hash. A row that is written often is found with a few memory accesses, while the
- * sorted map needs as many for each of its levels. Group's thread.
+ * Caches the rows that were looked up last, by hash. A row that is written often is found with a few memory accesses,
+ * while the sorted map needs as many for each of its levels. Group's thread.
  */
 final class RowCache {
 

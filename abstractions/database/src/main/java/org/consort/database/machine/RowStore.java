@@ -17,9 +17,9 @@ import org.consort.spi.ByteReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows, in all versions that can still be read. An entry writes versions on the group's thread, and {@link #publish}
- * makes them visible to other threads, all at once. Other threads read by revision, so a read costs nothing and blocks
- * nobody.
+ * The rows, in all versions that can still be read. An entry writes versions on the group's thread, and
+ * {@link #publish} makes them visible to other threads, all at once. Other threads read by revision, so a read costs
+ * nothing and blocks nobody.
  */
 final class RowStore {
 
@@ -96,8 +96,9 @@ final class RowStore {
     }
 
     /**
-     * The memory that a row takes. An array never crosses the border of a G1 region, unless it has whole regions to itself. So 350 KiB take half
-     * a region, and 520 KiB a whole one. All members must count the same, whichever collector they use.
+     * The memory that a row takes. An array never crosses the border of a G1 region, unless it has whole regions to
+     * itself. So 350 KiB take half a region, and 520 KiB a whole one. All members must count the same, whichever
+     * collector they use.
      */
     static long heapBytes(byte[] key, byte[] value) {
         int array = value.length + ARRAY_HEADER_BYTES;
@@ -111,8 +112,8 @@ final class RowStore {
     }
 
     /**
-     * The memory that other models and groups can't have. That includes deleted rows, if the history holds more of them than its own share. They
-     * don't count against this store's limit, because new writes push them out.
+     * The memory that other models and groups can't have. That includes deleted rows, if the history holds more of them
+     * than its own share. They don't count against this store's limit, because new writes push them out.
      */
     long heldBytes() {
         return heapBytes + Math.max(0, history.replacedBytes() - history.limitBytes());

@@ -7,7 +7,10 @@ import org.consort.MemberId;
 import org.consort.database.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/** The version of a row that one write created. Immutable, except that its links to other versions are cut when nobody can read those any more. */
+/**
+ * The version of a row that one write created. Immutable, except that its links to other versions are cut when nobody
+ * can read those any more.
+ */
 final class RowVersion {
 
     static final byte PUT = 0;
@@ -85,7 +88,10 @@ final class RowVersion {
         return kind == PUT || kind >= QUEUED;
     }
 
-    /** Orders the free rows of a queue. After two claims a row goes to the back, so that it can't block the others by crashing every worker. */
+    /**
+     * Orders the free rows of a queue. After two claims a row goes to the back, so that it can't block the others by
+     * crashing every worker.
+     */
     byte[] placeInQueue() {
         byte[] key = versions.key;
         int prefix = key.length - Transaction.SEQUENCE_BYTES;

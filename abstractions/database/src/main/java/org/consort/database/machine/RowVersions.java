@@ -15,14 +15,17 @@ final class RowVersions {
         this.key = key;
     }
 
-    /** Whether these are the current versions of this key in this table. A row that was removed from the table has no versions. */
+    /**
+     * Whether these are the current versions of this key in this table. A row that was removed from the table has no
+     * versions.
+     */
     boolean isAt(Table in, byte[] at) {
         return table == in && head != null && Arrays.equals(key, at);
     }
 
     /**
-     * The version that is visible at a revision: the newest one that is not newer than the revision. Null if there is none,
-     * or it is no longer kept.
+     * The version that is visible at a revision: the newest one that is not newer than the revision. Null if there is
+     * none, or it is no longer kept.
      */
     @Nullable
     RowVersion at(long revision) {

@@ -16,7 +16,8 @@ import org.consort.database.KeyRange;
 import org.consort.internal.IntervalTree;
 
 /**
- * Scopes by their keys. Scopes with the same keys form one queue, the oldest request first, so a search can skip thousands of them. Group's thread.
+ * Scopes by their keys. Scopes with the same keys form one queue, the oldest request first, so a search can skip
+ * thousands of them. Group's thread.
  */
 final class ScopeIndex {
 
@@ -76,7 +77,9 @@ final class ScopeIndex {
         }
     }
 
-    /** Whether any scope matches that overlaps this one and was requested before the lock with the ID {@code before}. */
+    /**
+     * Whether any scope matches that overlaps this one and was requested before the lock with the ID {@code before}.
+     */
     boolean any(LockScope with, long before, Predicate<LockScope> such) {
         if (isEmpty()) {
             return false;

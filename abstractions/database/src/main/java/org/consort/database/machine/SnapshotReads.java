@@ -28,7 +28,10 @@ final class SnapshotReads {
 
     private SnapshotReads() {}
 
-    /** Converts versions for a reader. A long list converts them when they are read, because rows can take more memory than the store itself. */
+    /**
+     * Converts versions for a reader. A long list converts them when they are read, because rows can take more memory
+     * than the store itself.
+     */
     static <S, T> List<T> listOf(List<S> versions, Function<S, T> convert) {
         List<T> computed = ComputedList.map(versions, convert);
         return computed.size() > MAX_CONVERTED ? computed : List.copyOf(computed);

@@ -20,7 +20,10 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what {@link StateSnapshot} wrote, row by row. Checks everything, and throws {@link MalformedException} if the data is invalid. */
+/**
+ * Reads what {@link StateSnapshot} wrote, row by row. Checks everything, and throws {@link MalformedException} if the
+ * data is invalid.
+ */
 final class StateReader {
 
     private static final int NONE = 0;

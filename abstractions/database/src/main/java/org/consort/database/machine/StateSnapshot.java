@@ -24,9 +24,9 @@ import org.consort.spi.model.Snapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the state as of one revision, while the log continues. Locks, leases and names are captured at once. Rows are read from
- * their versions one by one, so the snapshot needs no memory of its own, except that versions are kept if their rows are
- * overwritten in the meantime. {@link StateReader} reads it.
+ * Writes the state as of one revision, while the log continues. Locks, leases and names are captured at once. Rows are
+ * read from their versions one by one, so the snapshot needs no memory of its own, except that versions are kept if
+ * their rows are overwritten in the meantime. {@link StateReader} reads it.
  */
 final class StateSnapshot implements Snapshot {
 
@@ -46,7 +46,9 @@ final class StateSnapshot implements Snapshot {
     /** The rows of a table, which stay even if it is dropped while they are written. */
     private record TableRows(Collection<RowVersions> all, boolean isDropped) {}
 
-    /** @param parts the tables and the rows ({@code TABLE/KEY}) to write, without any locks; null for the whole state */
+    /**
+     * @param parts the tables and the rows ({@code TABLE/KEY}) to write, without any locks; null for the whole state
+     */
     StateSnapshot(DatabaseState state, long epoch, @Nullable Set<String> parts, MemoryBudget budget) {
         this.budget = budget;
         RowStore store = state.store();
@@ -135,7 +137,9 @@ final class StateSnapshot implements Snapshot {
         }
     }
 
-    /** Writers are numbered from 1 in the order in which they appear. The first use of a number is followed by the ID. */
+    /**
+     * Writers are numbered from 1 in the order in which they appear. The first use of a number is followed by the ID.
+     */
     private static void writeWriter(ByteStreamWriter out, @Nullable MemberId writer, Map<MemberId, Integer> numbers)
             throws IOException {
         int known = numbers.size();

@@ -12,7 +12,9 @@ import org.consort.database.TableInfo;
 import org.consort.models.DeclinedException;
 import org.jspecify.annotations.Nullable;
 
-/** A table: its rows, ordered by key, and the locks on them. The group's thread writes it; any thread reads its rows. */
+/**
+ * A table: its rows, ordered by key, and the locks on them. The group's thread writes it; any thread reads its rows.
+ */
 final class Table {
 
     final String name;
@@ -65,7 +67,10 @@ final class Table {
         return versionsByKey.get(key);
     }
 
-    /** The versions of all rows, or of those in a range. Weakly consistent: other threads see at least the rows that existed when they began. */
+    /**
+     * The versions of all rows, or of those in a range. Weakly consistent: other threads see at least the rows that
+     * existed when they began.
+     */
     NavigableMap<byte[], RowVersions> rows(byte[] from, Optional<byte[]> to) {
         return range(versionsByKey, from, to);
     }
@@ -122,7 +127,10 @@ final class Table {
         versionsByKey.remove(versions.key, versions);
     }
 
-    /** Updates the counts when one version replaces another. Null means that there is no row, and so does a deleted version. */
+    /**
+     * Updates the counts when one version replaces another. Null means that there is no row, and so does a deleted
+     * version.
+     */
     void count(@Nullable RowVersion before, @Nullable RowVersion after) {
         bytes += bytesOf(after) - bytesOf(before);
         rows += rowsOf(after) - rowsOf(before);

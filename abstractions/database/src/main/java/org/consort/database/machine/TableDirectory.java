@@ -11,7 +11,10 @@ import org.consort.internal.NameSuggestions;
 import org.consort.models.DeclinedException;
 import org.jspecify.annotations.Nullable;
 
-/** The tables. Entries look up their table by the bytes of its name, without converting them to a string; other threads use the string. */
+/**
+ * The tables. Entries look up their table by the bytes of its name, without converting them to a string; other threads
+ * use the string.
+ */
 final class TableDirectory {
 
     private static final int SLOTS = 4 * Limits.TABLES;

@@ -24,7 +24,9 @@ import org.consort.spi.MalformedException;
 import org.consort.spi.model.Entry;
 import org.jspecify.annotations.Nullable;
 
-/** Executes the steps of one transaction outside the store, and writes the results to the store if all steps succeed. */
+/**
+ * Executes the steps of one transaction outside the store, and writes the results to the store if all steps succeed.
+ */
 final class TransactionExecutor {
 
     private final RowStore store;
@@ -34,7 +36,10 @@ final class TransactionExecutor {
     private final MemberId sender;
     private final NavigableMap<RowKey, Staged> staged = new TreeMap<>();
 
-    /** The stored rows that deletions of ranges remove, sorted. None is in {@link #staged}, which would take too much time and memory for millions. */
+    /**
+     * The stored rows that deletions of ranges remove, sorted. None is in {@link #staged}, which would take too much
+     * time and memory for millions.
+     */
     private final List<RowVersion> deleted = new ArrayList<>();
 
     private final Results results = new Results(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
@@ -367,7 +372,9 @@ final class TransactionExecutor {
         return new Range(rows.subList(0, Math.min(limit, rows.size())), count);
     }
 
-    /** @param revision {@code Long.MAX_VALUE} for the current rows, without the ranges that previous steps have deleted */
+    /**
+     * @param revision {@code Long.MAX_VALUE} for the current rows, without the ranges that previous steps have deleted
+     */
     private Range stored(Iterable<RowVersions> range, long revision, int limit) {
         List<RowVersion> rows = new ArrayList<>();
         long count = 0;
@@ -463,7 +470,10 @@ final class TransactionExecutor {
         }
     }
 
-    /** One entry deletes all rows of a lease, so their number is limited. A transaction can exceed the limit once, by its steps. */
+    /**
+     * One entry deletes all rows of a lease, so their number is limited. A transaction can exceed the limit once, by
+     * its steps.
+     */
     private void checkLeases() {
         for (Staged write : staged.values()) {
             RowVersion row = write.row();

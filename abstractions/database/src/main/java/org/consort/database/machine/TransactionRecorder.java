@@ -19,7 +19,10 @@ import org.consort.database.Transaction;
 import org.consort.database.TransactionContext;
 import org.consort.models.Names;
 
-/** Records what the body of a transaction reads and writes. Without locks, the commit checks that what was read has not changed. */
+/**
+ * Records what the body of a transaction reads and writes. Without locks, the commit checks that what was read has not
+ * changed.
+ */
 final class TransactionRecorder implements TransactionContext {
 
     private final DatabaseSnapshot reading;

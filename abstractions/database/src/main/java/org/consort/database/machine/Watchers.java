@@ -20,8 +20,8 @@ import org.consort.spi.model.Model;
 import org.consort.spi.model.WatchCursor;
 
 /**
- * Notifies listeners of the events in the history, on the callback thread. Watches that are up to date share one reader. Those
- * that begin at an earlier revision share another one until they have caught up.
+ * Notifies listeners of the events in the history, on the callback thread. Watches that are up to date share one
+ * reader. Those that begin at an earlier revision share another one until they have caught up.
  */
 final class Watchers {
 

@@ -15,19 +15,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The last writes, in order. Watches read them, and they keep earlier revisions readable. Every member keeps the same
- * writes. An overwritten version is dropped when the write that replaced it leaves the history, or later, if a {@link Pin}
- * of this member shows it, when the pin is removed. So a pin costs at most one additional version of each row, however often
- * the row is written in the meantime.
+ * writes. An overwritten version is dropped when the write that replaced it leaves the history, or later, if a
+ * {@link Pin} of this member shows it, when the pin is removed. So a pin costs at most one additional version of each
+ * row, however often the row is written in the meantime.
  *
- * <p>After a compaction, this member keeps the writes that its watches have not read yet. They are the first to be dropped when the
- * history is full, so they have no effect on the floor.
+ * <p>After a compaction, this member keeps the writes that its watches have not read yet. They are the first to be
+ * dropped when the history is full, so they have no effect on the floor.
  *
- * <p>The group's thread writes, any thread reads. Each slot has the first version that an entry wrote; the others are its
- * siblings.
+ * <p>The group's thread writes, any thread reads. Each slot has the first version that an entry wrote; the others are
+ * its siblings.
  */
 final class WriteHistory {
 
-    /** Keeps the revisions {@code from} to {@code revision}, both included, readable at this member for as long as it exists. */
+    /**
+     * Keeps the revisions {@code from} to {@code revision}, both included, readable at this member for as long as it
+     * exists.
+     */
     record Pin(long from, long revision, Object identity, LongConsumer kept) {
 
         /** Whether it shows a version that was written at one revision and overwritten at another. */
@@ -39,17 +42,23 @@ final class WriteHistory {
     private static final int PRUNE_BATCH_SIZE = 256;
     private static final int FIRST_SLOTS = 64;
 
-    /** Its length is a power of two, and grows up to {@link Limits#HISTORY_COMMITS}. A reader has to read {@link #next} first. */
+    /**
+     * Its length is a power of two, and grows up to {@link Limits#HISTORY_COMMITS}. A reader has to read {@link #next}
+     * first.
+     */
     private volatile AtomicReferenceArray<@Nullable RowVersion> ring = new AtomicReferenceArray<>(FIRST_SLOTS);
-    /** The size of each slot's writes. They are old when they are dropped, so counting them again would load all of them from memory. */
+    /**
+     * The size of each slot's writes. They are old when they are dropped, so counting them again would load all of them
+     * from memory.
+     */
     private int[] commitBytes = new int[FIRST_SLOTS];
     /** The size of the rows that each slot's writes have overwritten or deleted. */
     private int[] commitReplacedBytes = new int[FIRST_SLOTS];
 
     private final Set<Pin> pins = ConcurrentHashMap.newKeySet();
     /**
-     * For each row, the last version that left the history while there were pins. The versions before it are kept only for
-     * the pins. Oldest first.
+     * For each row, the last version that left the history while there were pins. The versions before it are kept only
+     * for the pins. Oldest first.
      */
     private final Map<RowVersions, RowVersion> retained = new LinkedHashMap<>();
 
@@ -86,7 +95,10 @@ final class WriteHistory {
         return lastDropped;
     }
 
-    /** Notes that no revision lies between these two. Up to 1, revisions stand for the empty database of any group. Group's thread. */
+    /**
+     * Notes that no revision lies between these two. Up to 1, revisions stand for the empty database of any group.
+     * Group's thread.
+     */
     void skip(long last, long following) {
         if (following > Math.max(1, last) + 1) {
             skipped.put(Math.max(1, last), following);
@@ -260,8 +272,9 @@ final class WriteHistory {
     }
 
     /**
-     * The first write after a revision; null if there is none. The result is reliable only if {@link #lastDropped} is not greater
-     * than the given revision after the call. Its siblings are reliable only while that is less than its own revision.
+     * The first write after a revision; null if there is none. The result is reliable only if {@link #lastDropped} is
+     * not greater than the given revision after the call. Its siblings are reliable only while that is less than its
+     * own revision.
      */
     @Nullable
     RowVersion after(long revision) {

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Long queues for one lock. Every member does this work on the group's thread, so a slow entry stops the whole group. */
+/**
+ * Long queues for one lock. Every member does this work on the group's thread, so a slow entry stops the whole group.
+ */
 @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("full")
 class LockQueueTest {

@@ -305,7 +305,10 @@ class WatchesTest {
         return Seeds.fixed(10);
     }
 
-    /** Callbacks are behind, watches begin anywhere and end, the history is compacted, and the member and the bundle are replaced. */
+    /**
+     * Callbacks are behind, watches begin anywhere and end, the history is compacted, and the member and the bundle are
+     * replaced.
+     */
     @ParameterizedTest
     @MethodSource("seeds")
     void each_watch_is_told_of_everything_in_its_range_once_and_in_order(long seed) throws IOException {
@@ -360,7 +363,10 @@ class WatchesTest {
         }
     }
 
-    /** As the host does it: the next version gets the same watches, and callbacks of the last one are still on their way. */
+    /**
+     * As the host does it: the next version gets the same watches, and callbacks of the last one are still on their
+     * way.
+     */
     private void updateBundle() throws IOException {
         byte[] state = node.save();
         DatabaseModel next = new DatabaseModel(node.group(), 8, new HeapLimit(Cluster.HEAP_BYTES));

@@ -17,8 +17,9 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
 /**
- * The replicated state of one agreement: the value that each member has reported, the settled value, and the frozen value. The agreement is settled
- * while the last reports of all members of the view have the same digest. A freeze is in progress from its entry until the agreement is settled.
+ * The replicated state of one agreement: the value that each member has reported, the settled value, and the frozen
+ * value. The agreement is settled while the last reports of all members of the view have the same digest. A freeze is
+ * in progress from its entry until the agreement is settled.
  *
  * <p>Called on the group's thread. The settled and the frozen value may be read from any thread.
  */

@@ -11,19 +11,20 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * One agreement at this member. It decides when this member sends a message about the agreement, and when it writes a report to the log.
+ * One agreement at this member. It decides when this member sends a message about the agreement, and when it writes a
+ * report to the log.
  *
- * <p>A proposal is sent at once. Answers to other members are combined: a member that does not know yet that all hold the same value sends at most
- * one message per gap. A member that knows it writes a report to the log. Messages may be lost, so members repeat them with exponential backoff until
- * the agreement is settled. Then they send nothing.
+ * <p>A proposal is sent at once. Answers to other members are combined: a member that does not know yet that all hold
+ * the same value sends at most one message per gap. A member that knows it writes a report to the log. Messages may be
+ * lost, so members repeat them with exponential backoff until the agreement is settled. Then they send nothing.
  *
  * <p>Called on the group's thread, except {@link #status}.
  */
 final class AgreementState {
 
     /**
-     * After this many quiet turns a member whose value has converged repeats its message, and waits longer each time. Until then its report is
-     * probably still on its way to the log.
+     * After this many quiet turns a member whose value has converged repeats its message, and waits longer each time.
+     * Until then its report is probably still on its way to the log.
      */
     private static final int CONVERGED_TIMEOUT_TURNS = 2;
 
@@ -36,7 +37,10 @@ final class AgreementState {
     /** During a freeze, callers and proposals wait, so the delay is at most 8 gaps. */
     private static final int MAX_FREEZE_DOUBLINGS = 3;
 
-    /** A freeze is aborted after this many gaps in one view. A move function that never converges would otherwise block proposals forever. */
+    /**
+     * A freeze is aborted after this many gaps in one view. A move function that never converges would otherwise block
+     * proposals forever.
+     */
     static final int FREEZE_TIMEOUT_GAPS = 1000;
 
     private static final int ASLEEP = 0;
@@ -128,7 +132,10 @@ final class AgreementState {
         }
     }
 
-    /** Submits an entry for the callers that wait to freeze, if it is their turn. Their proposals must have been passed to {@link #propose}. */
+    /**
+     * Submits an entry for the callers that wait to freeze, if it is their turn. Their proposals must have been passed
+     * to {@link #propose}.
+     */
     void requestFreeze() {
         if (log.isFreezing() || !freezeCallers.startBatch()) {
             return;
@@ -162,7 +169,8 @@ final class AgreementState {
     /**
      * Handles a message from another member.
      *
-     * @param asks whether the sender does not know yet that all members hold the same value; members that know it then answer with their value
+     * @param asks whether the sender does not know yet that all members hold the same value; members that know it then
+     *     answer with their value
      */
     void receive(MemberId from, boolean asks, ByteReader in) {
         if (exchange.receive(from, in)) {
@@ -285,7 +293,10 @@ final class AgreementState {
         gossip.order(entry, then);
     }
 
-    /** Whether there is nothing left to do: the agreement is settled, or nobody has proposed anything or asked for a freeze. */
+    /**
+     * Whether there is nothing left to do: the agreement is settled, or nobody has proposed anything or asked for a
+     * freeze.
+     */
     private boolean isQuiescent(Optional<HeldValue> rest) {
         return !hasUnsent && exchange.isEmpty() && !log.isFreezing() || isSettledAs(rest);
     }

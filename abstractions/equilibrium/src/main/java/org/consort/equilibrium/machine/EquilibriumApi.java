@@ -93,7 +93,10 @@ final class EquilibriumApi implements Equilibrium {
         }
     }
 
-    /** A copy of the value: the caller may go on changing its own. Its type may be wrong, since a compiler does not check all uses of generic types. */
+    /**
+     * A copy of the value: the caller may go on changing its own. Its type may be wrong, since a compiler does not
+     * check all uses of generic types.
+     */
     private static Object checked(String name, AgreementKind<?> kind, @Nullable Object value) {
         if (!(kind instanceof MaxMap)) {
             if (value instanceof Double number && Double.isFinite(number)) {
@@ -117,7 +120,10 @@ final class EquilibriumApi implements Equilibrium {
         return copy;
     }
 
-    /** Runs a task on the current state machine. If another machine replaces it meanwhile, the task runs on that one too. */
+    /**
+     * Runs a task on the current state machine. If another machine replaces it meanwhile, the task runs on that one
+     * too.
+     */
     private void notifyMachine(Consumer<EquilibriumStateMachine> what) {
         Optional<EquilibriumStateMachine> notified = Optional.empty();
         for (Optional<EquilibriumStateMachine> at = registry.serving(); !at.equals(notified); at = registry.serving()) {
@@ -199,7 +205,10 @@ final class EquilibriumApi implements Equilibrium {
                 : at.get().context().submit(entry, Delivery.ATOMIC).thenApply(reply);
     }
 
-    /** The reply before this node has joined for the first time. Machines of past incarnations reject requests themselves. */
+    /**
+     * The reply before this node has joined for the first time. Machines of past incarnations reject requests
+     * themselves.
+     */
     private <T> CompletableFuture<Outcome<T>> notYet() {
         return CompletableFuture.completedFuture(Model.notJoined(group));
     }

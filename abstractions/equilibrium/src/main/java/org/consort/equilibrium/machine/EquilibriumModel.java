@@ -7,7 +7,10 @@ import org.consort.spi.model.Model;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 
-/** The agreements of one group: one API object for users, one state machine for each incarnation of the member, and a registry that they share. */
+/**
+ * The agreements of one group: one API object for users, one state machine for each incarnation of the member, and a
+ * registry that they share.
+ */
 final class EquilibriumModel implements Model {
 
     private final LocalRegistry registry = new LocalRegistry();

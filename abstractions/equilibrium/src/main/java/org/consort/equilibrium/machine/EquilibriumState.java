@@ -6,7 +6,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The agreements of a group at one member, and the view to which their reports belong. Changed on the group's thread; any thread may look up names.
+ * The agreements of a group at one member, and the view to which their reports belong. Changed on the group's thread;
+ * any thread may look up names.
  */
 final class EquilibriumState {
 

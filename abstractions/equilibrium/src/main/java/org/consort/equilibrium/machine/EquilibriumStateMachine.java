@@ -247,7 +247,10 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
         return NOTHING;
     }
 
-    /** Takes the proposals that were held back before the next freeze can start, so that a series of freezes does not starve them. */
+    /**
+     * Takes the proposals that were held back before the next freeze can start, so that a series of freezes does not
+     * starve them.
+     */
     private void freezeEnded(AgreementState agreement, Outcome<HeldValue> outcome) {
         agreement.freezeEnded(receipt.index(), outcome);
         if (registry.isVisible(this)) {

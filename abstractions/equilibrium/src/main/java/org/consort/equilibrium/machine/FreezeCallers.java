@@ -7,8 +7,9 @@ import java.util.function.Consumer;
 import org.consort.Outcome;
 
 /**
- * The callers at this node that wait for a freeze of one agreement. A batch of them shares one log entry, and gets the outcome of a freeze that ends
- * at or after that entry. Later callers wait for the next batch, because their proposals may have been held back. Group's thread.
+ * The callers at this node that wait for a freeze of one agreement. A batch of them shares one log entry, and gets the
+ * outcome of a freeze that ends at or after that entry. Later callers wait for the next batch, because their proposals
+ * may have been held back. Group's thread.
  */
 final class FreezeCallers {
 
@@ -37,7 +38,9 @@ final class FreezeCallers {
         return !batch.isEmpty();
     }
 
-    /** Makes the queued callers the next batch, if it is their turn. Returns true if its entry must be submitted now. */
+    /**
+     * Makes the queued callers the next batch, if it is their turn. Returns true if its entry must be submitted now.
+     */
     boolean startBatch() {
         if (isSubmitting || hasBatch() || queued.isEmpty()) {
             return false;

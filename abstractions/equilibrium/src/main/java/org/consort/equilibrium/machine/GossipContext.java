@@ -6,7 +6,8 @@ import org.consort.Outcome;
 import org.consort.View;
 
 /**
- * What an {@link AgreementState} needs from the host: messages, log entries and timers. Called on the group's thread, which also runs all callbacks.
+ * What an {@link AgreementState} needs from the host: messages, log entries and timers. Called on the group's thread,
+ * which also runs all callbacks.
  */
 interface GossipContext {
 
@@ -25,6 +26,8 @@ interface GossipContext {
     /** True if this member is in the view. */
     boolean isMember();
 
-    /** True if this member is the one that writes the value itself into its reports; the others write only its digest. */
+    /**
+     * True if this member is the one that writes the value itself into its reports; the others write only its digest.
+     */
     boolean reportsFullValue();
 }

@@ -10,8 +10,8 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * The messages of one agreement, which members exchange outside the log. Messages may be lost, repeated or reordered. The exchange decides what to
- * send; an {@link AgreementState} decides when.
+ * The messages of one agreement, which members exchange outside the log. Messages may be lost, repeated or reordered.
+ * The exchange decides what to send; an {@link AgreementState} decides when.
  *
  * <p>Called on the group's thread, except where a method says otherwise.
  */
@@ -44,7 +44,10 @@ interface GossipExchange {
     /** Writes the message that this member sends. */
     void writeMessage(ByteWriter out);
 
-    /** The value of this member, once it has converged: it has nothing new to send, and all others have sent the same value. Empty before. */
+    /**
+     * The value of this member, once it has converged: it has nothing new to send, and all others have sent the same
+     * value. Empty before.
+     */
     Optional<HeldValue> convergedValue();
 
     /** Whether no member has proposed anything, as far as this one knows. */
@@ -53,7 +56,10 @@ interface GossipExchange {
     /** The log has settled on this value, now or in the past. */
     void settled(HeldValue held);
 
-    /** The status as this member sees it; {@link AgreementStatus#settled} is always empty. Empty if nothing was proposed. */
+    /**
+     * The status as this member sees it; {@link AgreementStatus#settled} is always empty. Empty if nothing was
+     * proposed.
+     */
     Optional<AgreementStatus<?>> status();
 
     /** Why this member's value does not move, as a message for operators; empty if it does. Any thread. */
@@ -70,8 +76,8 @@ interface GossipExchange {
     boolean hasProposed();
 
     /**
-     * Captures the state for a machine that replaces this one, here or at a new member. The returned function writes it, at any time and on any
-     * thread.
+     * Captures the state for a machine that replaces this one, here or at a new member. The returned function writes
+     * it, at any time and on any thread.
      */
     Consumer<ByteWriter> save();
 

@@ -6,7 +6,9 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
-/** The value that members hold for one agreement, with everything that it is computed from. Immutable and thread-safe. */
+/**
+ * The value that members hold for one agreement, with everything that it is computed from. Immutable and thread-safe.
+ */
 abstract sealed class HeldValue permits LatticeElement, NumberTable {
 
     /** Computed on first use. Two threads that do so at once compute the same digest. */

@@ -16,8 +16,9 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
 /**
- * Lattice agreement. The value that a member holds only grows. It is learned, and shown to users, when every member of the view has sent that it
- * holds exactly this value. Every member has held each learned value, one after the other, so of two learned values one contains the other.
+ * Lattice agreement. The value that a member holds only grows. It is learned, and shown to users, when every member of
+ * the view has sent that it holds exactly this value. Every member has held each learned value, one after the other, so
+ * of two learned values one contains the other.
  *
  * <p>New proposals wait while others are under way. So the members converge in the end, however much is proposed.
  */

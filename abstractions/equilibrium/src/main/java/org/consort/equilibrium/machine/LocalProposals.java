@@ -12,14 +12,16 @@ import org.consort.equilibrium.AgreementKind;
 import org.consort.equilibrium.MaxMap;
 
 /**
- * The proposals of this node by agreement, over all incarnations of its member: the last number, or the join of everything that was proposed.
- * They outlive the bundle, so they use none of its classes. Thread-safe.
+ * The proposals of this node by agreement, over all incarnations of its member: the last number, or the join of
+ * everything that was proposed. They outlive the bundle, so they use none of its classes. Thread-safe.
  */
 final class LocalProposals {
 
     /** The kind and value of each proposal. Proposing the same value again creates another object. */
     private volatile Map<String, Entry<AgreementKind<?>, Object>> all = new ConcurrentHashMap<>();
-    /** Those that the state machine had taken at its last snapshot, with which the next version of the bundle starts. */
+    /**
+     * Those that the state machine had taken at its last snapshot, with which the next version of the bundle starts.
+     */
     private volatile Map<String, Entry<AgreementKind<?>, Object>> saved = new ConcurrentHashMap<>();
 
     private final Map<String, Entry<AgreementKind<?>, Object>> taken = new ConcurrentHashMap<>();

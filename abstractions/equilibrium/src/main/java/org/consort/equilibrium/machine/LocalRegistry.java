@@ -10,8 +10,8 @@ import org.consort.equilibrium.MoveFunction;
 import org.consort.models.ModelRegistry;
 
 /**
- * What this node keeps when its member rejoins under a new incarnation: the current state machine, the node's proposals, its subscriptions and its
- * move functions. Thread-safe.
+ * What this node keeps when its member rejoins under a new incarnation: the current state machine, the node's
+ * proposals, its subscriptions and its move functions. Thread-safe.
  */
 final class LocalRegistry extends ModelRegistry<EquilibriumStateMachine, EquilibriumCounters> {
 

@@ -14,7 +14,10 @@ import org.consort.equilibrium.CustomKind;
 import org.consort.equilibrium.MoveFunction;
 import org.consort.models.DeclinedException;
 
-/** Decides how a member's number moves, depending on the kind of the agreement. Group's thread, except {@link #check} and {@link #failureReason}. */
+/**
+ * Decides how a member's number moves, depending on the kind of the agreement. Group's thread, except {@link #check}
+ * and {@link #failureReason}.
+ */
 final class MovementRule {
 
     private final AgreementKind<?> kind;
@@ -27,13 +30,19 @@ final class MovementRule {
         this.moveFunction = moveFunction;
     }
 
-    /** Moves to the middle of the smallest and the greatest value. Two members that have both heard from a third are half as far apart afterwards. */
+    /**
+     * Moves to the middle of the smallest and the greatest value. Two members that have both heard from a third are
+     * half as far apart afterwards.
+     */
     static double midpoint(double own, double[] others) {
         DoubleSummaryStatistics hull = hull(own, others);
         return NumberTable.middle(hull.getMin(), hull.getMax());
     }
 
-    /** This member's report after it has proposed a number; the same report if the number is within ε of what the others know already. */
+    /**
+     * This member's report after it has proposed a number; the same report if the number is within ε of what the others
+     * know already.
+     */
     NumberReport propose(NumberReport own, double x, Collection<NumberReport> others) {
         double told = kind instanceof Average ? own.input() : own.value();
         if (own.proposed() && Math.abs(x - told) <= kind.epsilon()) {
@@ -47,8 +56,8 @@ final class MovementRule {
     }
 
     /**
-     * This member's report with the last settled value, when all members that held it are gone. For an average there is none: the proposals are gone,
-     * too.
+     * This member's report with the last settled value, when all members that held it are gone. For an average there is
+     * none: the proposals are gone, too.
      */
     NumberReport remember(NumberReport own, double value) {
         return kind instanceof Average || moveFunction.get().isEmpty() ? own : own.hold(value);

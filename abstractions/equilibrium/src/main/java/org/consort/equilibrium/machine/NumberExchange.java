@@ -21,10 +21,12 @@ import org.consort.spi.MalformedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Approximate agreement on a number. Each member sends the number that it holds, and moves towards the numbers that it has received since its last
- * move, until all are within ε. Older numbers are ignored: they would keep members apart that have met long ago.
+ * Approximate agreement on a number. Each member sends the number that it holds, and moves towards the numbers that it
+ * has received since its last move, until all are within ε. Older numbers are ignored: they would keep members apart
+ * that have met long ago.
  *
- * <p>Every report has a sequence number that grows when the report changes. So members with equal tables have nothing new to learn from each other.
+ * <p>Every report has a sequence number that grows when the report changes. So members with equal tables have nothing
+ * new to learn from each other.
  */
 final class NumberExchange implements GossipExchange {
 
@@ -109,7 +111,8 @@ final class NumberExchange implements GossipExchange {
     }
 
     /**
-     * The report that this member would send now. A member that joins late starts with the values of the others, or else with the last settled value.
+     * The report that this member would send now. A member that joins late starts with the values of the others, or
+     * else with the last settled value.
      */
     private NumberReport next() {
         Map<MemberId, NumberReport> others = others();

@@ -11,7 +11,10 @@ import java.util.TreeMap;
 import org.consort.internal.ComputedList;
 import org.jspecify.annotations.Nullable;
 
-/** Names with numbers, in the order of the names. Immutable. Members keep large values for long, and this takes half of the memory of a tree. */
+/**
+ * Names with numbers, in the order of the names. Immutable. Members keep large values for long, and this takes half of
+ * the memory of a tree.
+ */
 final class NumberMap extends AbstractMap<String, Long> {
 
     static final NumberMap EMPTY = new NumberMap(new String[0], new long[0]);

@@ -60,7 +60,8 @@ final class RequestCodec {
     /**
      * Starts a freeze, or joins the one in progress.
      *
-     * @param reported the sender's report, if that still includes all its proposals. Any other report of the sender is retracted
+     * @param reported the sender's report, if that still includes all its proposals. Any other report of the sender is
+     *     retracted
      */
     static ByteBuffer freeze(long id, Optional<ValueDigest> reported) {
         ByteWriter out = new ByteWriter().putByte(FREEZE).putLong(id);

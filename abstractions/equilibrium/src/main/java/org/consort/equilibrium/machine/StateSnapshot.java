@@ -15,7 +15,8 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.model.Snapshot;
 
 /**
- * Writes the agreements as they were at one position of the log. Their large parts never change, so they can be written after the log has moved on.
+ * Writes the agreements as they were at one position of the log. Their large parts never change, so they can be written
+ * after the log has moved on.
  */
 final class StateSnapshot implements Snapshot {
 

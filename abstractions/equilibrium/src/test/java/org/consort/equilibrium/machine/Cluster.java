@@ -17,7 +17,10 @@ import org.consort.testkit.abstraction.OrderedEntry;
 import org.consort.testkit.abstraction.RecordingContext;
 import org.consort.testkit.sim.SeededRandom;
 
-/** Members with a common log and an unreliable network, in virtual time: messages are lost and reordered, and members lag behind. For one thread. */
+/**
+ * Members with a common log and an unreliable network, in virtual time: messages are lost and reordered, and members
+ * lag behind. For one thread.
+ */
 final class Cluster extends ModelCluster<Cluster.Node> {
 
     static final long GAP = 1_000;

@@ -11,7 +11,8 @@ import org.consort.spi.ByteWriter;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * Simulates agreements of eight members, and measures how far apart they are after each exchange. The picture in the documentation shows the results.
+ * Simulates agreements of eight members, and measures how far apart they are after each exchange. The picture in the
+ * documentation shows the results.
  */
 final class Convergence {
 

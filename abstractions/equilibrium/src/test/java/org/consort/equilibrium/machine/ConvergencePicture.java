@@ -8,7 +8,10 @@ import org.consort.equilibrium.CustomKind;
 import org.consort.equilibrium.MaxMap;
 import org.consort.equilibrium.Midpoint;
 
-/** Draws how members converge, as SVG: each run is a thin line, the median a thick one. The result is the same on every machine. */
+/**
+ * Draws how members converge, as SVG: each run is a thin line, the median a thick one. The result is the same on every
+ * machine.
+ */
 final class ConvergencePicture {
 
     private static final int WIDTH = 880;

@@ -22,8 +22,9 @@ import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.Test;
 
 /**
- * An unreliable network loses, repeats and reorders messages while members propose, crash, join, are partitioned and have their state machines
- * replaced. Each kind of agreement keeps its promise, and all members stop sending in the end.
+ * An unreliable network loses, repeats and reorders messages while members propose, crash, join, are partitioned and
+ * have their state machines replaced. Each kind of agreement keeps its promise, and all members stop sending in the
+ * end.
  */
 class UnreliableNetworkTest {
 

@@ -11,9 +11,9 @@ import org.consort.spi.feature.StoredFeatures;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * The first step of a member: if the group has lost its latest state and this node has newer features on disk, it restores them. The founder does
- * so, and so does any joiner that has seen a deployment that the founder missed. Until that succeeds, the node keeps its disk unchanged and
- * is not ready. Group's thread.
+ * The first step of a member: if the group has lost its latest state and this node has newer features on disk, it
+ * restores them. The founder does so, and so does any joiner that has seen a deployment that the founder missed. Until
+ * that succeeds, the node keeps its disk unchanged and is not ready. Group's thread.
  */
 final class FeatureRecovery {
 

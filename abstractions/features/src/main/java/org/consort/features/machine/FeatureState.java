@@ -32,7 +32,10 @@ import org.consort.spi.MalformedException;
 import org.consort.spi.feature.FeatureCodec;
 import org.consort.spi.model.Snapshot;
 
-/** The replicated state: the group's features and their jars, the members that run them, the deployment in progress, and the history. */
+/**
+ * The replicated state: the group's features and their jars, the members that run them, the deployment in progress, and
+ * the history.
+ */
 final class FeatureState {
 
     static final SnapshotFormat FORMAT = new SnapshotFormat(FeaturesFactory.NAME, 0x46454131);
@@ -47,15 +50,17 @@ final class FeatureState {
     private List<Member> view = List.of();
 
     /**
-     * True until members start a change that an operator has made since {@link #restartIndex}. Until then, the newest features on any node's disk
-     * are the group's.
+     * True until members start a change that an operator has made since {@link #restartIndex}. Until then, the newest
+     * features on any node's disk are the group's.
      */
     private boolean restorable = true;
 
     private long line;
     /** The last view before which the group may have lost deployments. */
     private long restartIndex;
-    /** The time of that view. Revisions continue from it, so they exceed the lost ones, which may still be on a disk. */
+    /**
+     * The time of that view. Revisions continue from it, so they exceed the lost ones, which may still be on a disk.
+     */
     private long restartMillis;
 
     /** What users can query. Immutable. */
@@ -174,7 +179,10 @@ final class FeatureState {
                 : set.features().stream().map(FeatureDefinition::name).collect(Collectors.joining(", "));
     }
 
-    /** Adds a chunk if it is the next one of the transfer. After a failed submission, the submitter sends the later chunks again. */
+    /**
+     * Adds a chunk if it is the next one of the transfer. After a failed submission, the submitter sends the later
+     * chunks again.
+     */
     void append(Rollout transfer, Jars.Chunk chunk, byte[] bytes, long index) {
         if (transfer.phase() == Phase.TRANSFERRING
                 && jars.missing(transfer.proposed()).findFirst().equals(Optional.of(chunk))) {

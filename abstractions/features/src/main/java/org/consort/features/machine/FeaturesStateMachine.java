@@ -15,14 +15,17 @@ import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * Applies the log to the {@link FeatureState}. After each event, it lets the local parts do what the state now asks of this member. While
- * anything is pending, a timer ticks once a second for timeouts and retries.
+ * Applies the log to the {@link FeatureState}. After each event, it lets the local parts do what the state now asks of
+ * this member. While anything is pending, a timer ticks once a second for timeouts and retries.
  */
 final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
 
     private static final Duration TICK = Duration.ofSeconds(1);
 
-    /** A runtime that reaches its timeout gets this long to report the cause, which is more useful than an expired round. */
+    /**
+     * A runtime that reaches its timeout gets this long to report the cause, which is more useful than an expired
+     * round.
+     */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
     private final LocalRegistry registry;
@@ -133,7 +136,10 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
         act();
     }
 
-    /** Every member times each round. The first entry that says so ends the round, so the members' clocks need not agree. */
+    /**
+     * Every member times each round. The first entry that says so ends the round, so the members' clocks need not
+     * agree.
+     */
     private void checkTimeout(Rollout current) {
         ticksInRound = current.round() == timedRound ? ticksInRound + 1 : 0;
         timedRound = current.round();

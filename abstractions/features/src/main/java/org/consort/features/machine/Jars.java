@@ -18,8 +18,8 @@ import org.consort.models.ByteStreamWriter;
 import org.consort.spi.feature.FeatureTask;
 
 /**
- * The jars of a group, in chunks, by SHA-256. Immutable, so that snapshots and the runtime can read it on other threads. The runtime verifies
- * the digests; the group's thread has no time for that.
+ * The jars of a group, in chunks, by SHA-256. Immutable, so that snapshots and the runtime can read it on other
+ * threads. The runtime verifies the digests; the group's thread has no time for that.
  */
 final class Jars implements FeatureTask.JarSource {
 

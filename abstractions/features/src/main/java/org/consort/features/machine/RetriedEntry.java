@@ -5,7 +5,10 @@ import java.util.Optional;
 import org.consort.Delivery;
 import org.consort.spi.model.StateMachineContext;
 
-/** Gets the latest of a series of entries into the log, even if the group is busy at first. Each entry replaces the one before it. */
+/**
+ * Gets the latest of a series of entries into the log, even if the group is busy at first. Each entry replaces the one
+ * before it.
+ */
 final class RetriedEntry {
 
     private final StateMachineContext context;

@@ -29,8 +29,9 @@ import org.consort.spi.feature.FeatureCodec;
  *       └──────────────┴─────────────┴───────► ROLLING_BACK ──► ROLLED_BACK
  * </pre>
  *
- * <p>A phase consists of rounds. In a round, some members each execute one {@link Task}. The round ends when each of them has reported or
- * left, or when an entry says that it has expired. The event methods only record what happened; {@link #advance} draws the conclusions.
+ * <p>A phase consists of rounds. In a round, some members each execute one {@link Task}. The round ends when each of
+ * them has reported or left, or when an entry says that it has expired. The event methods only record what happened;
+ * {@link #advance} draws the conclusions.
  */
 final class Rollout {
 
@@ -59,7 +60,8 @@ final class Rollout {
      * A member that takes part.
      *
      * @param affected whether the deployment changes what the member runs
-     * @param canVerify whether its success says anything about the change; for a new version, only if it would run that version
+     * @param canVerify whether its success says anything about the change; for a new version, only if it would run that
+     *     version
      */
     record Participant(MemberId id, boolean affected, boolean canVerify, int primaries, Step step, String problem) {
 
@@ -188,7 +190,10 @@ final class Rollout {
         return true;
     }
 
-    /** All members finish installing, so that the operator sees everything that is missing. In other phases, one failure is enough. */
+    /**
+     * All members finish installing, so that the operator sees everything that is missing. In other phases, one failure
+     * is enough.
+     */
     private boolean isRoundOver() {
         return switch (phase) {
             case TRANSFERRING -> transferredBytes == totalBytes || !reason.isEmpty();
@@ -328,7 +333,10 @@ final class Rollout {
         return phase.compareTo(Phase.COMMITTING) >= 0;
     }
 
-    /** How long a member may take in this round. A short limit for the health of the new version must not cut a rollback short. */
+    /**
+     * How long a member may take in this round. A short limit for the health of the new version must not cut a rollback
+     * short.
+     */
     Duration timeout() {
         Duration asked = Duration.ofMillis(proposal.timeoutMillis());
         boolean isLonger = asked.compareTo(FeatureChange.DEFAULT_TIMEOUT) > 0;

@@ -14,8 +14,9 @@ import org.consort.spi.feature.FeatureTask;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * Makes this member's runtime follow the replicated state, and reports the results. It derives the next task from the state alone, so a
- * joiner, a member that has restarted and a member in a deployment all use the same code. Group's thread.
+ * Makes this member's runtime follow the replicated state, and reports the results. It derives the next task from the
+ * state alone, so a joiner, a member that has restarted and a member in a deployment all use the same code. Group's
+ * thread.
  */
 final class RuntimeDriver {
 
@@ -38,7 +39,10 @@ final class RuntimeDriver {
     private CompletableFuture<?> call = CompletableFuture.completedFuture(0);
     private int ticksToRetry;
 
-    /** True until the log says that a runtime was detached. The next one must wait for that, or it would count as ready at once. */
+    /**
+     * True until the log says that a runtime was detached. The next one must wait for that, or it would count as ready
+     * at once.
+     */
     private boolean isWithdrawing;
 
     /** @param onChange calls {@link #drive} */

@@ -14,7 +14,10 @@ import org.consort.models.PendingCallers;
 import org.consort.models.Responses;
 import org.consort.spi.model.StateMachineContext;
 
-/** Submits this member's proposals, sends their jars, and informs their callers. Group's thread, except for {@link #submit}. */
+/**
+ * Submits this member's proposals, sends their jars, and informs their callers. Group's thread, except for
+ * {@link #submit}.
+ */
 final class Submitter {
 
     /** How many chunks are submitted together. The rest of the submission queue is left to the application. */

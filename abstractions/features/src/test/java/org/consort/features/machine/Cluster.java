@@ -31,7 +31,9 @@ import org.consort.spi.feature.StoredFeatures;
 import org.consort.testkit.abstraction.ClusterNode;
 import org.consort.testkit.abstraction.ModelCluster;
 
-/** Members {@code m0}, {@code m1}, ... with runtimes that record their calls, and that fail or hang when a test says so. */
+/**
+ * Members {@code m0}, {@code m1}, ... with runtimes that record their calls, and that fail or hang when a test says so.
+ */
 final class Cluster extends ModelCluster<Cluster.Node> {
 
     /** The calls of all runtimes, such as {@code "m0 start [g:shop:1]"}. */

@@ -10,13 +10,13 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
 
 /**
- * The chunks of all regions as they were when a snapshot was taken, numbered consecutively. One thread writes them out while
- * the group's thread continues to change the regions. Before a chunk changes that was not written out yet, the region copies
- * it. The old chunk is written out next, since only the snapshot still holds it. Chunks that were written out are no longer
- * held.
+ * The chunks of all regions as they were when a snapshot was taken, numbered consecutively. One thread writes them out
+ * while the group's thread continues to change the regions. Before a chunk changes that was not written out yet, the
+ * region copies it. The old chunk is written out next, since only the snapshot still holds it. Chunks that were written
+ * out are no longer held.
  *
- * <p>If chunks change faster than they can be written out, old chunks may take more memory than allowed. Then the snapshot
- * is given up, so that the member does not run out of memory.
+ * <p>If chunks change faster than they can be written out, old chunks may take more memory than allowed. Then the
+ * snapshot is given up, so that the member does not run out of memory.
  */
 final class FrozenChunks {
 

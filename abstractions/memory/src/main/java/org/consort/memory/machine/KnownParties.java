@@ -11,15 +11,19 @@ import org.consort.View;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node knows about the parties of barriers, over all incarnations of its member. It is not replicated. It outlives the bundle, so it uses
- * none of the bundle's classes. A barrier's key is its name and its number of parties. Group's thread.
+ * What this node knows about the parties of barriers, over all incarnations of its member. It is not replicated. It
+ * outlives the bundle, so it uses none of the bundle's classes. A barrier's key is its name and its number of parties.
+ * Group's thread.
  */
 final class KnownParties {
 
     /** The parties of older barriers become unknown again. */
     static final int MAX_BARRIERS = 1024;
 
-    /** The members with which this node last passed each barrier, as long as none of them has left. The oldest barrier comes first. */
+    /**
+     * The members with which this node last passed each barrier, as long as none of them has left. The oldest barrier
+     * comes first.
+     */
     private volatile Map<Map.Entry<String, Integer>, List<MemberId>> intact = new LinkedHashMap<>();
 
     private volatile AtomicReference<@Nullable View> view = new AtomicReference<>();

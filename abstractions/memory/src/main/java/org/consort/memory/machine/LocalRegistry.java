@@ -5,8 +5,8 @@ import org.consort.models.PendingCallers;
 import org.consort.spi.memory.ReleasedWrites;
 
 /**
- * What this node keeps across the incarnations of its member: the serving state machine, publications of sessions, callers
- * that wait at barriers, and watches. Thread-safe.
+ * What this node keeps across the incarnations of its member: the serving state machine, publications of sessions,
+ * callers that wait at barriers, and watches. Thread-safe.
  */
 final class LocalRegistry extends ModelRegistry<MemoryStateMachine, MemoryCounters> {
 
@@ -28,8 +28,8 @@ final class LocalRegistry extends ModelRegistry<MemoryStateMachine, MemoryCounte
     }
 
     /**
-     * Called while this node reads another state. The last state stays readable until the new one is complete, unless both
-     * would take more than a quarter of the heap.
+     * Called while this node reads another state. The last state stays readable until the new one is complete, unless
+     * both would take more than a quarter of the heap.
      *
      * @param comingBytes memory that the new state takes so far
      * @param heapBytes maximum heap size of this JVM

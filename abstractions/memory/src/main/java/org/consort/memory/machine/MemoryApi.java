@@ -221,7 +221,10 @@ final class MemoryApi implements Memory, MemoryBackend {
                 : at.get().context().submit(entry, Delivery.ATOMIC).thenApply(reply);
     }
 
-    /** Rejects a call that comes before the first incarnation serves. An incarnation that has ended rejects calls itself. */
+    /**
+     * Rejects a call that comes before the first incarnation serves. An incarnation that has ended rejects calls
+     * itself.
+     */
     private <T> CompletableFuture<Outcome<T>> notYet() {
         return CompletableFuture.completedFuture(Model.notJoined(group));
     }

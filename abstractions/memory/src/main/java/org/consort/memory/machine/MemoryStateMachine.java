@@ -325,8 +325,8 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
     }
 
     /**
-     * Withdraws this same member from the barriers where no caller of it waits any more. If it waited there before its bundle was updated, its callers
-     * already got the reply {@code Unknown}.
+     * Withdraws this same member from the barriers where no caller of it waits any more. If it waited there before its
+     * bundle was updated, its callers already got the reply {@code Unknown}.
      */
     private void abandonOwn() {
         for (Barriers.Barrier barrier : state.barriers().all()) {

@@ -15,12 +15,12 @@ import org.consort.memory.MemoryError;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * Withdraws this member's arrivals from barriers that have lost a party. The decision is local, but the withdrawal is a log entry. So a caller
- * either passes or is rejected, and a barrier never opens with a rejected party.
+ * Withdraws this member's arrivals from barriers that have lost a party. The decision is local, but the withdrawal is a
+ * log entry. So a caller either passes or is rejected, and a barrier never opens with a rejected party.
  *
- * <p>Parties are anonymous, so this detector can't be both complete and accurate. It is complete: unless all known parties of a barrier are still
- * members, each departure is reported to each waiting party. The party thereby acknowledges it, as with {@code MPI_Comm_failure_ack} in ULFM
- * (Bland et al., 2013). Group's thread.
+ * <p>Parties are anonymous, so this detector can't be both complete and accurate. It is complete: unless all known
+ * parties of a barrier are still members, each departure is reported to each waiting party. The party thereby
+ * acknowledges it, as with {@code MPI_Comm_failure_ack} in ULFM (Bland et al., 2013). Group's thread.
  */
 final class PartyLossDetector {
 
@@ -34,7 +34,10 @@ final class PartyLossDetector {
     private final MemberId self;
     private final KnownParties known;
     private final Map<BarrierArrival, Loss> losses = new LinkedHashMap<>();
-    /** The seconds until the next check of each barrier in doubt. They outlast an arrival, so a caller with a shorter timeout is told too. */
+    /**
+     * The seconds until the next check of each barrier in doubt. They outlast an arrival, so a caller with a shorter
+     * timeout is told too.
+     */
     private final Map<String, Integer> graces = new LinkedHashMap<>();
 
     private boolean isTimerSet;

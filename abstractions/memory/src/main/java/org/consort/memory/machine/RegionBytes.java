@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
  * The bytes of a region in chunks of 64 KiB, which are allocated when something is written to them. The group's thread
  * writes; any thread reads, without a lock.
  *
- * <p>The region has a stamp, which is even between two entries and odd while an entry is being written. It tells a reader
- * whether everything that it saw belongs to one log position (a sequence lock: Lameter 2005; Boehm 2012 on what it needs
- * from a memory model). Words are written with release and read with acquire semantics, in the order of the log, and the
- * stamp is written before and after them. So a reader that has seen a byte of an entry also sees the stamp of the entry's
- * beginning, and all earlier entries. An entry that writes to several regions makes all their stamps odd before it writes
- * the first byte.
+ * <p>The region has a stamp, which is even between two entries and odd while an entry is being written. It tells a
+ * reader whether everything that it saw belongs to one log position (a sequence lock: Lameter 2005; Boehm 2012 on what
+ * it needs from a memory model). Words are written with release and read with acquire semantics, in the order of the
+ * log, and the stamp is written before and after them. So a reader that has seen a byte of an entry also sees the stamp
+ * of the entry's beginning, and all earlier entries. An entry that writes to several regions makes all their stamps odd
+ * before it writes the first byte.
  *
- * <p>A snapshot copies the table of chunks. The first write to a chunk after that copies the chunk, unless it was already
- * written out ({@link FrozenChunks}).
+ * <p>A snapshot copies the table of chunks. The first write to a chunk after that copies the chunk, unless it was
+ * already written out ({@link FrozenChunks}).
  */
 final class RegionBytes implements RegionView {
 

@@ -17,7 +17,10 @@ import org.consort.models.SnapshotFormat;
 import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
 
-/** Reads what {@link StateSnapshot} wrote, chunk by chunk. Checks everything, and throws {@link MalformedException} if the data is invalid. */
+/**
+ * Reads what {@link StateSnapshot} wrote, chunk by chunk. Checks everything, and throws {@link MalformedException} if
+ * the data is invalid.
+ */
 final class StateReader {
 
     private final ByteStreamReader in;

@@ -13,9 +13,9 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.model.Snapshot;
 
 /**
- * Writes the state as of one log position, while the log continues. Names and barriers are captured at once. Of the bytes,
- * only the tables of chunks are copied; a region copies a chunk before it changes it. Chunks are written in any order.
- * {@link StateReader} reads the snapshot.
+ * Writes the state as of one log position, while the log continues. Names and barriers are captured at once. Of the
+ * bytes, only the tables of chunks are copied; a region copies a chunk before it changes it. Chunks are written in any
+ * order. {@link StateReader} reads the snapshot.
  */
 final class StateSnapshot implements Snapshot {
 

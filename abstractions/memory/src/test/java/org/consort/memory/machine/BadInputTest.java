@@ -16,7 +16,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/** Invalid input fails at once, with a message that says what to do. {@link AccessTest} has accesses that are out of range or misaligned. */
+/**
+ * Invalid input fails at once, with a message that says what to do. {@link AccessTest} has accesses that are out of
+ * range or misaligned.
+ */
 class BadInputTest {
 
     private final Cluster cluster = new Cluster(2);

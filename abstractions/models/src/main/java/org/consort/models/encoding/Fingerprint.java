@@ -16,7 +16,10 @@ import java.util.zip.CRC32C;
 import org.consort.spi.Utf8;
 import org.consort.spi.replication.TypeArguments;
 
-/** A hash of the structure of a type: the names and types of all parts that it contains. Their order and the names of records don't count. */
+/**
+ * A hash of the structure of a type: the names and types of all parts that it contains. Their order and the names of
+ * records don't count.
+ */
 final class Fingerprint {
 
     private static final Map<Class<?>, Class<?>> SAME_ENCODING =
@@ -35,7 +38,10 @@ final class Fingerprint {
         this.withConstants = withConstants;
     }
 
-    /** @param withConstants whether the constants of enums count. They are stored by name, so none is ever read as another */
+    /**
+     * @param withConstants whether the constants of enums count. They are stored by name, so none is ever read as
+     *     another
+     */
     static int of(List<Type> types, boolean withConstants) {
         Fingerprint fingerprint = new Fingerprint(withConstants, false, Struct::isStruct);
         types.forEach(fingerprint::add);

@@ -30,8 +30,9 @@ import org.consort.spi.service.JsonCall;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between Java values and the JSON values of a {@link JsonCall}, by declared types, and describes that in JSON Schema. It supports the types
- * of {@link PlainEncoding}; check them there first. The JSON never names a class. Equal values give equal JSON, since replicas compare their results.
+ * Converts between Java values and the JSON values of a {@link JsonCall}, by declared types, and describes that in JSON
+ * Schema. It supports the types of {@link PlainEncoding}; check them there first. The JSON never names a class. Equal
+ * values give equal JSON, since replicas compare their results.
  *
  * <p>Methods throw {@link IllegalArgumentException} if a value does not fit its type.
  */
@@ -267,7 +268,8 @@ public final class JsonMapping {
     /**
      * Returns the JSON Schema of a type.
      *
-     * @param components gets the schemas of records and DTOs, by the names with which the result refers to {@code #/components/schemas/}
+     * @param components gets the schemas of records and DTOs, by the names with which the result refers to
+     *     {@code #/components/schemas/}
      */
     public static Object schema(Type type, Map<String, Object> components) {
         Class<?> boxed = boxed(type);

@@ -18,10 +18,12 @@ import org.consort.spi.replication.ValueEncoding;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes values by their declared types: numbers, texts, bytes, enums, records, DTOs, optionals, lists, sets, maps, arrays, and the values of
- * {@code java.time}. The bytes never name a class. They begin with a fingerprint of the type's structure, so a value is read correctly or not at all.
+ * Encodes values by their declared types: numbers, texts, bytes, enums, records, DTOs, optionals, lists, sets, maps,
+ * arrays, and the values of {@code java.time}. The bytes never name a class. They begin with a fingerprint of the
+ * type's structure, so a value is read correctly or not at all.
  *
- * <p>The encoding is canonical: sets and maps are sorted by their encoded bytes, so equal values have equal bytes at every member.
+ * <p>The encoding is canonical: sets and maps are sorted by their encoded bytes, so equal values have equal bytes at
+ * every member.
  */
 public final class PlainEncoding implements ValueEncoding {
 
@@ -34,7 +36,10 @@ public final class PlainEncoding implements ValueEncoding {
     /** The first byte of every value. It never occurs in UTF-8, so a value can't be mistaken for a text. */
     public static final byte MARKER = (byte) 0xff;
 
-    /** A shape refers to its classes, and so to a bundle that may have been updated since. Soft references let it go when memory runs short. */
+    /**
+     * A shape refers to its classes, and so to a bundle that may have been updated since. Soft references let it go
+     * when memory runs short.
+     */
     private final Map<Type, SoftReference<Shape>> shapes = Collections.synchronizedMap(new WeakHashMap<>());
 
     private final Shapes lookup;
@@ -49,16 +54,20 @@ public final class PlainEncoding implements ValueEncoding {
     }
 
     /**
-     * Creates an encoding for stored values, whose records may gain and lose components. It is larger, because it stores their names. Unknown components
-     * are skipped, and missing ones are empty, zero or null. A component whose type has changed is refused.
+     * Creates an encoding for stored values, whose records may gain and lose components. It is larger, because it
+     * stores their names. Unknown components are skipped, and missing ones are empty, zero or null. A component whose
+     * type has changed is refused.
      *
-     * @param fallback encodes the types that this class does not support, also within records. The result is canonical only if its own is
+     * @param fallback encodes the types that this class does not support, also within records. The result is canonical
+     *     only if its own is
      */
     public static PlainEncoding evolving(Optional<ValueEncoding> fallback) {
         return new PlainEncoding(new Shapes(true, fallback));
     }
 
-    /** A hash of the structure of these types. If it stays the same, values that were written earlier can still be read. */
+    /**
+     * A hash of the structure of these types. If it stays the same, values that were written earlier can still be read.
+     */
     public static int fingerprint(List<Type> types) {
         return Fingerprint.of(types, true);
     }

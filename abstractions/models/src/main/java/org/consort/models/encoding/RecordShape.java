@@ -19,10 +19,12 @@ import org.consort.spi.replication.TypeArguments;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shape of a record or DTO, part by part. It looks up the parts' shapes when it needs them first, because a record may contain itself.
+ * The shape of a record or DTO, part by part. It looks up the parts' shapes when it needs them first, because a record
+ * may contain itself.
  *
- * <p>The parts are stored in the order of their names, so a record may reorder its components. In an evolving encoding, the number of parts
- * comes first, and each part is {@code name | outline of its type 4 | length 4 | value}. So a reader can skip the parts that it does not know.
+ * <p>The parts are stored in the order of their names, so a record may reorder its components. In an evolving encoding,
+ * the number of parts comes first, and each part is {@code name | outline of its type 4 | length 4 | value}. So a
+ * reader can skip the parts that it does not know.
  */
 final class RecordShape implements Shape {
 

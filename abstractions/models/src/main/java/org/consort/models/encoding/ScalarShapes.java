@@ -25,7 +25,10 @@ import java.util.function.Function;
 import org.consort.spi.Utf8;
 import org.jspecify.annotations.Nullable;
 
-/** Shapes of values without elements. All types but the primitives have a leading byte that says whether the value is null. */
+/**
+ * Shapes of values without elements. All types but the primitives have a leading byte that says whether the value is
+ * null.
+ */
 final class ScalarShapes {
 
     /** Writes a value that is not null. */

@@ -17,8 +17,8 @@ import org.consort.spi.replication.TypeArguments;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The named parts of a record, or of a data transfer object (DTO) as OSGi defines it: a class with a public constructor without parameters, whose
- * fields are all public and not final. A DTO's parts are in the order of their names.
+ * The named parts of a record, or of a data transfer object (DTO) as OSGi defines it: a class with a public constructor
+ * without parameters, whose fields are all public and not final. A DTO's parts are in the order of their names.
  */
 final class Struct {
 

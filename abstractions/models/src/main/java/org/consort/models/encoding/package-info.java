@@ -1,4 +1,7 @@
-/** The default encoding of values in services and objects. Read {@link org.consort.models.encoding.PlainEncoding} first. Thread-safe. */
+/**
+ * The default encoding of values in services and objects. Read {@link org.consort.models.encoding.PlainEncoding} first.
+ * Thread-safe.
+ */
 @NullMarked
 package org.consort.models.encoding;
 

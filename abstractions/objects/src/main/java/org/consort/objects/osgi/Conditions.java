@@ -25,8 +25,9 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 /**
  * Provides the conditions {@code consort/GROUP/member} and {@code consort/GROUP/leader/ELECTION}.
  *
- * <p>A node is a candidate in an election while one of its bundles listens for that condition, as Remote Service Admin imports services on demand.
- * So a node without the component never takes the leadership from one that has it. Thread-safe.
+ * <p>A node is a candidate in an election while one of its bundles listens for that condition, as Remote Service Admin
+ * imports services on demand. So a node without the component never takes the leadership from one that has it.
+ * Thread-safe.
  */
 @Component(immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class Conditions implements ListenerHook, ComponentStatus {

@@ -27,8 +27,8 @@ import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceRegistration;
 
 /**
- * The conditions of one group. Components are activated and deactivated on the thread that registers their condition, and they may block. So that is
- * never a thread of the group, or that of another condition. Thread-safe.
+ * The conditions of one group. Components are activated and deactivated on the thread that registers their condition,
+ * and they may block. So that is never a thread of the group, or that of another condition. Thread-safe.
  */
 final class GroupConditions implements GroupListener, ComponentStatus {
 

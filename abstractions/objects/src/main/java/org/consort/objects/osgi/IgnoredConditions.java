@@ -23,7 +23,10 @@ import org.osgi.util.tracker.BundleTracker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports singletons that run everywhere: in a description older than version 1.5, Felix SCR drops the condition's property without a word. */
+/**
+ * Reports singletons that run everywhere: in a description older than version 1.5, Felix SCR drops the condition's
+ * property without a word.
+ */
 @Component(immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class IgnoredConditions implements ComponentStatus {
 

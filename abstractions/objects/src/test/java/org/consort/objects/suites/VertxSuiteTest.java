@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The tests of Vert.x for the counters and locks of a cluster manager. Each Vert.x node is a member; the rest is Vert.x's own fake. */
+/**
+ * The tests of Vert.x for the counters and locks of a cluster manager. Each Vert.x node is a member; the rest is
+ * Vert.x's own fake.
+ */
 @Tag("full")
 class VertxSuiteTest {
 

@@ -20,8 +20,9 @@ import org.consort.spi.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last calls of a service that had an ID, so that a repetition is not executed again. The IDs are replicated state. The results are local: a member
- * knows those that its algorithm has passed to it, gets those of its sponsor, and learns others from the log when a call is repeated. Group's thread.
+ * The last calls of a service that had an ID, so that a repetition is not executed again. The IDs are replicated state.
+ * The results are local: a member knows those that its algorithm has passed to it, gets those of its sponsor, and
+ * learns others from the log when a call is repeated. Group's thread.
  */
 final class CallIds {
 

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** How far an object has executed its service's calls, so that it can continue after a rejoin, recovery or update. Confined to the object's executor. */
+/**
+ * How far an object has executed its service's calls, so that it can continue after a rejoin, recovery or update.
+ * Confined to the object's executor.
+ */
 final class ExecutedCalls {
 
     private static final int RESULT_BYTES = 4 << 20;

@@ -19,7 +19,10 @@ import org.consort.spi.replication.ServiceCall;
 import org.consort.spi.service.ServiceMethod;
 import org.jspecify.annotations.Nullable;
 
-/** The methods of a service as JSON callers see them. Methods throw {@link IllegalArgumentException} if a call does not fit them. */
+/**
+ * The methods of a service as JSON callers see them. Methods throw {@link IllegalArgumentException} if a call does not
+ * fit them.
+ */
 record JsonMethods(Collection<ServiceMethod> methods) {
 
     private static final PlainEncoding TYPES = new PlainEncoding();

@@ -21,13 +21,19 @@ final class Limits {
     /** Maximum size of a service's state. */
     static final int STATE_BYTES = Replicated.MAX_STATE_BYTES;
 
-    /** Maximum number of operations since the last checkpoint. A member that exceeds it drops the state and fetches it again. */
+    /**
+     * Maximum number of operations since the last checkpoint. A member that exceeds it drops the state and fetches it
+     * again.
+     */
     static final int OPERATIONS = 1 << 15;
 
     /** The same limit in bytes, without the checkpoint. */
     static final int OPERATION_BYTES = 48 << 20;
 
-    /** Maximum number of operations in a saved state. After a restart, a member can have more than {@link #OPERATIONS} from its log. */
+    /**
+     * Maximum number of operations in a saved state. After a restart, a member can have more than {@link #OPERATIONS}
+     * from its log.
+     */
     static final int SAVED_OPERATIONS = 1 << 24;
 
     /** The same limit in bytes. */

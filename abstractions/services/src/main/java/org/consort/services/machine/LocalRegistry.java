@@ -23,8 +23,8 @@ import org.consort.spi.replication.ValueEncoding;
 import org.consort.spi.service.ServiceInterface;
 
 /**
- * What this node keeps when its member rejoins under a new incarnation: the current state machine, registered objects, pending calls, algorithms,
- * encodings and listeners. Thread-safe.
+ * What this node keeps when its member rejoins under a new incarnation: the current state machine, registered objects,
+ * pending calls, algorithms, encodings and listeners. Thread-safe.
  */
 final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCounters> {
 

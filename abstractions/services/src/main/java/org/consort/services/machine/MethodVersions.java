@@ -79,7 +79,10 @@ final class MethodVersions {
                         .isEmpty());
     }
 
-    /** Refuses a call unless all objects have the same version of its method. Otherwise, all future objects need that version too. */
+    /**
+     * Refuses a call unless all objects have the same version of its method. Otherwise, all future objects need that
+     * version too.
+     */
     Optional<EntryCodec.Refusal> admit(String service, ServiceCall call) {
         String method = offered.isEmpty() ? "" : Invoker.method(call.request());
         if (method.isEmpty() || called.containsKey(method)) {

@@ -16,8 +16,9 @@ import org.consort.spi.replication.SpeculativeResult;
 import org.consort.spi.replication.StateChange;
 
 /**
- * Applies the operations of a {@link ServiceState} to an object, one after the other on worker threads, and reports the results to the
- * {@link ReplicatedService} on the group's thread. After {@link #end}, operations that have not started are skipped.
+ * Applies the operations of a {@link ServiceState} to an object, one after the other on worker threads, and reports the
+ * results to the {@link ReplicatedService} on the group's thread. After {@link #end}, operations that have not started
+ * are skipped.
  */
 final class ObjectExecutor {
 
@@ -57,7 +58,10 @@ final class ObjectExecutor {
         over = true;
     }
 
-    /** Loads a checkpoint, unless the object is at one of the operations that follow it. It then skips them up to that one. */
+    /**
+     * Loads a checkpoint, unless the object is at one of the operations that follow it. It then skips them up to that
+     * one.
+     */
     void begin(Optional<byte[]> checkpoint, List<ServiceOperation> operations) {
         post(() -> {
             if (registered.diverged().getAndSet(false) || operations.stream().noneMatch(executed::endWith)) {

@@ -5,8 +5,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What an object has executed, and is executing. The next version of the bundle continues with the same fields, so they have only JDK types.
- * They outlive the registration, because an update withdraws exported OSGi services. They do not keep the object alive.
+ * What an object has executed, and is executing. The next version of the bundle continues with the same fields, so they
+ * have only JDK types. They outlive the registration, because an update withdraws exported OSGi services. They do not
+ * keep the object alive.
  */
 record ObjectProgress(Map<String, Object> fields) {
 

@@ -8,7 +8,10 @@ import java.util.List;
 import org.consort.models.ByteStreamReader;
 import org.consort.spi.MalformedException;
 
-/** The chunks that a member has received of a state, and the operations that the log has added since it asked for the state. */
+/**
+ * The chunks that a member has received of a state, and the operations that the log has added since it asked for the
+ * state.
+ */
 final class ObjectStateFetch {
 
     private static final int MAX_BYTES = Limits.STATE_BYTES + 2 * Limits.OPERATION_BYTES;
@@ -42,7 +45,10 @@ final class ObjectStateFetch {
         return failed || ++idleTicks > 20;
     }
 
-    /** Loads the state after the last chunk. Returns false if the state is invalid, or there were too many operations meanwhile. */
+    /**
+     * Loads the state after the last chunk. Returns false if the state is invalid, or there were too many operations
+     * meanwhile.
+     */
     boolean into(ServiceState state) {
         if (failed) {
             return false;

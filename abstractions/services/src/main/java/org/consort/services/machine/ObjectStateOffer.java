@@ -8,7 +8,10 @@ import org.consort.MemberId;
 import org.consort.models.ByteStreamWriter;
 import org.consort.spi.ByteWriter;
 
-/** Sends a {@link ServiceState} as it was at one position of the log, in chunks. The bytes never change, so the service runs on meanwhile. */
+/**
+ * Sends a {@link ServiceState} as it was at one position of the log, in chunks. The bytes never change, so the service
+ * runs on meanwhile.
+ */
 final class ObjectStateOffer {
 
     private final String service;

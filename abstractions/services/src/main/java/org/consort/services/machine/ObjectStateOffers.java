@@ -9,7 +9,10 @@ import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.spi.model.StateMachineContext;
 
-/** The states that this member sends to others, chunk by chunk: each one is submitted when the last is ordered. Group's thread. */
+/**
+ * The states that this member sends to others, chunk by chunk: each one is submitted when the last is ordered. Group's
+ * thread.
+ */
 final class ObjectStateOffers {
 
     /** A member fetches one state of a service at a time. */

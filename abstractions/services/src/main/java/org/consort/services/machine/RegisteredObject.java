@@ -10,7 +10,10 @@ import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceSpec;
 import org.consort.spi.replication.ValueEncoding;
 
-/** An object that a user has registered. It is kept when the member rejoins and its state machine is replaced. Thread-safe. */
+/**
+ * An object that a user has registered. It is kept when the member rejoins and its state machine is replaced.
+ * Thread-safe.
+ */
 final class RegisteredObject {
 
     private static final int AWAITING_CALLS = 1 << 10;
@@ -55,7 +58,10 @@ final class RegisteredObject {
         }
     }
 
-    /** The user may change the object from now on. That is not so for an exported OSGi service that returns with the same ID. */
+    /**
+     * The user may change the object from now on. That is not so for an exported OSGi service that returns with the
+     * same ID.
+     */
     void close() {
         registration.updateAndGet(id -> id.equals(OPEN) ? CLOSED : id);
         live.completeExceptionally(new IllegalStateException("its registration was closed"));
@@ -105,7 +111,10 @@ final class RegisteredObject {
         return invoker;
     }
 
-    /** One executor for all incarnations and bundle versions, so that a new one's operations run after those of the last one. */
+    /**
+     * One executor for all incarnations and bundle versions, so that a new one's operations run after those of the last
+     * one.
+     */
     SequentialExecutor executor() {
         return executor;
     }

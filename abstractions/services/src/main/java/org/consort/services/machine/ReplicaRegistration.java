@@ -11,12 +11,15 @@ import org.consort.service.ServiceInfo.Role;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * Keeps the log up to date about what this member has of one service: an object, only the state, or neither. It submits one entry at a time, and
- * repeats it after a while if it was not ordered. Group's thread.
+ * Keeps the log up to date about what this member has of one service: an object, only the state, or neither. It submits
+ * one entry at a time, and repeats it after a while if it was not ordered. Group's thread.
  */
 final class ReplicaRegistration {
 
-    /** How many half seconds users wait for a service whose state is missing: another member may have the state and be about to register. */
+    /**
+     * How many half seconds users wait for a service whose state is missing: another member may have the state and be
+     * about to register.
+     */
     private static final int TIMEOUT_TICKS = 6;
 
     private static final byte[] NOTHING = {};

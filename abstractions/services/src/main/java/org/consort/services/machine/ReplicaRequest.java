@@ -13,7 +13,8 @@ import org.consort.spi.ByteWriter;
  * @param founds whether it has an initial state, in case nobody else has one
  * @param properties those of its object
  * @param methods those of its object; see {@link MethodVersions}
- * @param initial the initial state, if it founds the service. It is in the log, so that a member that restarts with its log has it again
+ * @param initial the initial state, if it founds the service. It is in the log, so that a member that restarts with its
+ *     log has it again
  */
 record ReplicaRequest(
         ServiceDescriptor descriptor,

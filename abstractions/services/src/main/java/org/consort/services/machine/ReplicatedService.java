@@ -21,12 +21,13 @@ import org.consort.spi.replication.SpeculativeResult;
 import org.consort.spi.replication.StateChange;
 
 /**
- * One service at one member. Its replicas and the state of its replication algorithm are replicated; its {@link ServiceState} is local to this
- * member. Group's thread.
+ * One service at one member. Its replicas and the state of its replication algorithm are replicated; its
+ * {@link ServiceState} is local to this member. Group's thread.
  *
- * <p>A replica has one of three roles. It is <em>live</em> if its object serves, <em>dormant</em> if it has the current state but no object, and
- * <em>fetching</em> while it gets the state from another replica. A member that asks to replicate the service and has the state up to that entry of the
- * log is live at once. If no replica is left to get the state from, the service waits until one returns or a user removes it.
+ * <p>A replica has one of three roles. It is <em>live</em> if its object serves, <em>dormant</em> if it has the current
+ * state but no object, and <em>fetching</em> while it gets the state from another replica. A member that asks to
+ * replicate the service and has the state up to that entry of the log is live at once. If no replica is left to get the
+ * state from, the service waits until one returns or a user removes it.
  */
 final class ReplicatedService implements ReplicationContext {
 
@@ -163,7 +164,10 @@ final class ReplicatedService implements ReplicationContext {
                 Outcome.Reason.BUSY, "service '" + descriptor.name() + "': " + why + "; try again later"));
     }
 
-    /** A caller at this member has repeated a call. If this member does not know the result, it asks the others through the log. */
+    /**
+     * A caller at this member has repeated a call. If this member does not know the result, it asks the others through
+     * the log.
+     */
     void repeat(CallIds.Call first, PendingCall caller) {
         byte[] result = first.result;
         if (result != null) {

@@ -53,7 +53,10 @@ final class ResultCodec {
         }
     }
 
-    /** Encodes an exception as its message and the names of its class and superclasses: the caller may know only one of the last. */
+    /**
+     * Encodes an exception as its message and the names of its class and superclasses: the caller may know only one of
+     * the last.
+     */
     static ByteBuffer thrown(Throwable failure) {
         List<String> names = new ArrayList<>();
         for (Class<?> type = failure.getClass();
@@ -119,7 +122,8 @@ final class ResultCodec {
     /**
      * Decodes a result for the caller.
      *
-     * @throws Throwable the exception that the service threw, if the method declares it, or else {@link ServiceInvocationException}
+     * @throws Throwable the exception that the service threw, if the method declares it, or else
+     *     {@link ServiceInvocationException}
      */
     static @Nullable Object read(ByteBuffer result, ServiceMethod method, ValueEncoding encoding) throws Throwable {
         ByteReader in = ByteReader.of(result);

@@ -9,7 +9,10 @@ import org.consort.models.ByteStreamReader;
 import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
 
-/** The services of a snapshot that {@link StateSnapshot} wrote. Checks each length, and allocates no more memory than bytes have arrived. */
+/**
+ * The services of a snapshot that {@link StateSnapshot} wrote. Checks each length, and allocates no more memory than
+ * bytes have arrived.
+ */
 record SavedServices(List<ReplicatedService> services) {
 
     /** Creates a service from its descriptor. */

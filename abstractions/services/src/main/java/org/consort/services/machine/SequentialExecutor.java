@@ -19,7 +19,10 @@ final class SequentialExecutor {
         waiting = new AtomicInteger();
     }
 
-    /** Shares its queue with the object's earlier executors. Their tasks refer to an old bundle only until they have run. */
+    /**
+     * Shares its queue with the object's earlier executors. Their tasks refer to an old bundle only until they have
+     * run.
+     */
     SequentialExecutor(ObjectProgress progress) {
         tasks = progress.field("tasks", new ConcurrentLinkedQueue<>());
         waiting = progress.field("waiting", new AtomicInteger());

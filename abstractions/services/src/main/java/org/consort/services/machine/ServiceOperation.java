@@ -39,7 +39,10 @@ record ServiceOperation(long index, long history, boolean call, boolean whole, M
                 index, history(before, index, change.bytes()), false, change.whole(), NOBODY, copy(change.bytes()));
     }
 
-    /** Extends a digest. An index alone identifies no state, because a group that has lost entries uses their indexes again. */
+    /**
+     * Extends a digest. An index alone identifies no state, because a group that has lost entries uses their indexes
+     * again.
+     */
     static long history(long before, long index, ByteBuffer bytes) {
         return mix(mix(before + index) + CallIds.checksum(bytes.duplicate()));
     }

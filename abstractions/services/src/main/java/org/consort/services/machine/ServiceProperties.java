@@ -16,8 +16,8 @@ import org.consort.models.encoding.PlainEncoding;
 import org.consort.spi.MalformedException;
 
 /**
- * The properties of an object. Their values have the types that OSGi allows for service properties: texts, numbers, booleans and characters; arrays and
- * collections of these.
+ * The properties of an object. Their values have the types that OSGi allows for service properties: texts, numbers,
+ * booleans and characters; arrays and collections of these.
  *
  * @param bytes the encoded properties; equal properties have equal bytes
  * @param values the properties by name

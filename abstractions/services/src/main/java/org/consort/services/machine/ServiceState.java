@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The state of a service at one member, as bytes: a checkpoint, and the operations since. The object, if there is one, applies them later on a worker
- * thread. It can be discarded at any time and be restored from here. A state that is not <em>current</em> has neither checkpoint nor operations.
- * Group's thread.
+ * The state of a service at one member, as bytes: a checkpoint, and the operations since. The object, if there is one,
+ * applies them later on a worker thread. It can be discarded at any time and be restored from here. A state that is not
+ * <em>current</em> has neither checkpoint nor operations. Group's thread.
  */
 final class ServiceState {
 
@@ -23,7 +23,10 @@ final class ServiceState {
     private Optional<ObjectExecutor> executor = Optional.empty();
     private boolean capturing;
     private int unfinished;
-    /** How many of the operations, and of their bytes, are from the log after a restart, and do not count until the next checkpoint. */
+    /**
+     * How many of the operations, and of their bytes, are from the log after a restart, and do not count until the next
+     * checkpoint.
+     */
     private int recovered;
 
     private long recoveredBytes;
@@ -95,7 +98,8 @@ final class ServiceState {
      * Adds an operation from the log.
      *
      * @param own true if this member's object has applied it already
-     * @param isBounded whether it counts for the limits. While a node applies its log after a restart, no object can take a checkpoint
+     * @param isBounded whether it counts for the limits. While a node applies its log after a restart, no object can
+     *     take a checkpoint
      */
     void append(ServiceOperation operation, boolean own, boolean isBounded) {
         if (!current) {

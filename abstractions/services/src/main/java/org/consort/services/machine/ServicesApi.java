@@ -36,8 +36,8 @@ import org.consort.spi.service.ServiceInvoker;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The API object that users call. It turns calls into log entries, and results into values and exceptions. Any thread; it stays valid when the member
- * rejoins under a new incarnation.
+ * The API object that users call. It turns calls into log entries, and results into values and exceptions. Any thread;
+ * it stays valid when the member rejoins under a new incarnation.
  */
 final class ServicesApi implements Services, ServiceInvoker {
 

@@ -8,7 +8,10 @@ import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.replication.ReplicationAlgorithm;
 
-/** The services of one group: one API object for users, one state machine for each incarnation of the member, and a registry that they share. */
+/**
+ * The services of one group: one API object for users, one state machine for each incarnation of the member, and a
+ * registry that they share.
+ */
 final class ServicesModel implements Model {
 
     private final LocalRegistry registry;

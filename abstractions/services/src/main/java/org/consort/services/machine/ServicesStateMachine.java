@@ -37,11 +37,11 @@ import org.consort.spi.replication.ServiceCall;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state machine of the model: passes log entries to the services that they are for, and results to the callers at this member. Group's
- * thread, except where a method says otherwise.
+ * The replicated state machine of the model: passes log entries to the services that they are for, and results to the
+ * callers at this member. Group's thread, except where a method says otherwise.
  *
- * <p>Some things may never happen: a submission may not be ordered, and a donor may not send its state. While anything is pending, the machine checks
- * twice a second and tries again.
+ * <p>Some things may never happen: a submission may not be ordered, and a donor may not send its state. While anything
+ * is pending, the machine checks twice a second and tries again.
  */
 final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
 
@@ -90,8 +90,8 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     }
 
     /**
-     * Whether an event of the log concerns the state that this node keeps: that of this member or, while the node applies its log after a restart, that of its
-     * previous incarnation.
+     * Whether an event of the log concerns the state that this node keeps: that of this member or, while the node
+     * applies its log after a restart, that of its previous incarnation.
      */
     boolean isLocal(MemberId member) {
         return member.equals(self()) || !isMember() && member.name().equals(self().name());
@@ -196,7 +196,10 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         notifyListeners();
     }
 
-    /** An endpoint ends with its only object. Its name belongs to one run of one framework, so it would otherwise stay forever. */
+    /**
+     * An endpoint ends with its only object. Its name belongs to one run of one framework, so it would otherwise stay
+     * forever.
+     */
     private void removeIfEnded(ReplicatedService service) {
         String name = service.descriptor().name();
         if (name.startsWith(ServiceSpec.ENDPOINT_PREFIX)
@@ -477,7 +480,10 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         run(caller, () -> caller.result().complete(ByteBuffer.wrap(result)));
     }
 
-    /** Limits the wait for the result of a repeated call, which no member may have any more. The timer's token is the negated index. */
+    /**
+     * Limits the wait for the result of a repeated call, which no member may have any more. The timer's token is the
+     * negated index.
+     */
     void limitWait(CallIds.Call call) {
         context().callAfter(REPEAT_NANOS, -call.index);
     }
@@ -530,7 +536,10 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         return joined;
     }
 
-    /** The services or their replicas have changed. Listeners get the last of the changes that were made before they were called. */
+    /**
+     * The services or their replicas have changed. Listeners get the last of the changes that were made before they
+     * were called.
+     */
     void notifyListeners() {
         if (joined && !notificationScheduled.getAndSet(true)) {
             context().callback(() -> {

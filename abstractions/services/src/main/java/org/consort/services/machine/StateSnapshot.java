@@ -12,8 +12,9 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.model.Snapshot;
 
 /**
- * Writes all services as they were at one index: their replicas, the states of their algorithms, and this member's {@linkplain ServiceState states}.
- * It does not need the objects, because a checkpoint and the operations since are bytes that never change. {@link SavedServices} reads it.
+ * Writes all services as they were at one index: their replicas, the states of their algorithms, and this member's
+ * {@linkplain ServiceState states}. It does not need the objects, because a checkpoint and the operations since are
+ * bytes that never change. {@link SavedServices} reads it.
  */
 record StateSnapshot(List<Part> parts) implements Snapshot {
 

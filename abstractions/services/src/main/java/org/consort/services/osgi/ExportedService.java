@@ -89,8 +89,8 @@ record ExportedService(
     }
 
     /**
-     * Reads the properties of a service that names no configuration, and so was written for any provider. It is not replicated: each of its exported
-     * interfaces becomes an endpoint with this one object.
+     * Reads the properties of a service that names no configuration, and so was written for any provider. It is not
+     * replicated: each of its exported interfaces becomes an endpoint with this one object.
      *
      * @param id identifies the service among those of all nodes
      * @throws IllegalArgumentException says which property is wrong

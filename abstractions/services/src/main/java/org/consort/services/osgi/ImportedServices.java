@@ -19,8 +19,8 @@ import org.osgi.framework.ServiceFactory;
 import org.osgi.framework.ServiceRegistration;
 
 /**
- * Registers proxies of a group's services as OSGi services, while any member's object serves. Each bundle gets a proxy for the interface that it has
- * loaded itself. So this node needs neither an object nor the interface.
+ * Registers proxies of a group's services as OSGi services, while any member's object serves. Each bundle gets a proxy
+ * for the interface that it has loaded itself. So this node needs neither an object nor the interface.
  */
 final class ImportedServices {
 

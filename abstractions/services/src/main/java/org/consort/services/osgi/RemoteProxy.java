@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.framework.ServiceException;
 
 /**
- * Reports failures as the Remote Services specification requires: by a {@link ServiceException} of the type {@link ServiceException#REMOTE}, whose cause
- * is Consort's exception. So callers need no package of Consort.
+ * Reports failures as the Remote Services specification requires: by a {@link ServiceException} of the type
+ * {@link ServiceException#REMOTE}, whose cause is Consort's exception. So callers need no package of Consort.
  */
 final class RemoteProxy implements InvocationHandler {
 
@@ -88,7 +88,10 @@ final class RemoteProxy implements InvocationHandler {
                 Objects.requireNonNullElse(cause.getMessage(), cause.toString()), ServiceException.REMOTE, cause);
     }
 
-    /** Callers that were written for another provider expect a service's unchecked exceptions. No other class is initialized or created. */
+    /**
+     * Callers that were written for another provider expect a service's unchecked exceptions. No other class is
+     * initialized or created.
+     */
     private Optional<RuntimeException> original(ServiceInvocationException thrown) {
         try {
             String message =

@@ -23,12 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The distribution provider of the Remote Services specification: replicates OSGi services whose properties ask for it, and registers proxies of the
- * services of each group.
+ * The distribution provider of the Remote Services specification: replicates OSGi services whose properties ask for it,
+ * and registers proxies of the services of each group.
  *
- * <p>{@code service.exported.interfaces} and {@code service.exported.configs=consort.ALGORITHM} export a service, {@code consort.group} names the
- * group, and {@code consort.service} the service. A proxy has the service's own properties, {@code service.imported=true}, {@code consort.group} and
- * {@code consort.service}. A service without {@code service.exported.configs} is exported as an endpoint, which has one object.
+ * <p>{@code service.exported.interfaces} and {@code service.exported.configs=consort.ALGORITHM} export a service,
+ * {@code consort.group} names the group, and {@code consort.service} the service. A proxy has the service's own
+ * properties, {@code service.imported=true}, {@code consort.group} and {@code consort.service}. A service without
+ * {@code service.exported.configs} is exported as an endpoint, which has one object.
  */
 @Component(
         service = Whiteboard.class,
@@ -148,7 +149,10 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Object
         return object;
     }
 
-    /** The properties of an exported service have changed. If they are wrong, it is not exported. An exception here would stop the tracker. */
+    /**
+     * The properties of an exported service have changed. If they are wrong, it is not exported. An exception here
+     * would stop the tracker.
+     */
     @Override
     public void modifiedService(ServiceReference<Object> reference, Object object) {
         try {

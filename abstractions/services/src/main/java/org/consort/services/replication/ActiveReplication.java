@@ -14,13 +14,14 @@ import org.consort.spi.replication.ReplicationContext;
 import org.consort.spi.replication.ServiceCall;
 
 /**
- * Active replication: every object executes every call, in the order of the log. A replica answers the callers at its own member. The longest-serving
- * replica, the <em>speaker</em>, answers all other callers, through the log. It also takes over the {@linkplain RecentCalls recent calls} of a
- * member whose object stops serving.
+ * Active replication: every object executes every call, in the order of the log. A replica answers the callers at its
+ * own member. The longest-serving replica, the <em>speaker</em>, answers all other callers, through the log. It also
+ * takes over the {@linkplain RecentCalls recent calls} of a member whose object stops serving.
  *
- * <p>Every 64 calls, or 1 MiB of them, there is a {@linkplain ComparisonMarks mark}. There each replica reports a digest of its results since the
- * last one. The reports show whose results differ, and how far each object is behind. If even the fastest object is too far behind, calls are
- * refused. A replica that is much further behind than the fastest must fetch the state again.
+ * <p>Every 64 calls, or 1 MiB of them, there is a {@linkplain ComparisonMarks mark}. There each replica reports a
+ * digest of its results since the last one. The reports show whose results differ, and how far each object is behind.
+ * If even the fastest object is too far behind, calls are refused. A replica that is much further behind than the
+ * fastest must fetch the state again.
  */
 final class ActiveReplication implements Replication {
 
@@ -96,7 +97,10 @@ final class ActiveReplication implements Replication {
         }
     }
 
-    /** Keeps a result until it is in the log. Results above the limit are dropped: this member can't send them if it becomes the speaker. */
+    /**
+     * Keeps a result until it is in the log. Results above the limit are dropped: this member can't send them if it
+     * becomes the speaker.
+     */
     private void keep(long call, ByteBuffer result) {
         if (resultBytes + result.remaining() <= RESULT_BYTES) {
             resultBytes += result.remaining();
@@ -131,8 +135,8 @@ final class ActiveReplication implements Replication {
     }
 
     /**
-     * Answers the calls that the last speaker may have left unanswered. A call whose result is not known here, because the object started after it,
-     * is reported as lost.
+     * Answers the calls that the last speaker may have left unanswered. A call whose result is not known here, because
+     * the object started after it, is reported as lost.
      */
     private void sendAwaitedResults() {
         for (long call : List.copyOf(awaited.keySet())) {

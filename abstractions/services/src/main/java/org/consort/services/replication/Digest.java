@@ -13,7 +13,10 @@ record Digest(boolean whole, long value) {
     static final Digest PARTIAL = new Digest(false, 0);
     private static final long PRIME = 0x100000001b3L;
 
-    /** Results of this kind and above describe the service's interface, which may differ during an update. The kind is the first byte. */
+    /**
+     * Results of this kind and above describe the service's interface, which may differ during an update. The kind is
+     * the first byte.
+     */
     private static final int FIRST_DESCRIPTIVE_KIND = 3;
 
     Digest with(ByteBuffer bytes) {

@@ -6,8 +6,8 @@ import org.consort.spi.replication.ReplicationContext;
 import org.osgi.service.component.annotations.Component;
 
 /**
- * Hot standby: the longest-serving replica executes the calls. It writes the results and the change of the state to the log before a caller gets an
- * answer.
+ * Hot standby: the longest-serving replica executes the calls. It writes the results and the change of the state to the
+ * log before a caller gets an answer.
  */
 @Component(
         service = ReplicationAlgorithm.class,

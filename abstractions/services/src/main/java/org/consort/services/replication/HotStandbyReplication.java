@@ -15,11 +15,12 @@ import org.consort.spi.replication.SpeculativeResult;
 import org.consort.spi.replication.StateChange;
 
 /**
- * Hot standby: the primary executes the calls in the log that have no outcome yet. It writes their outcomes, with the changes of the state, to the
- * log before any caller gets an answer.
+ * Hot standby: the primary executes the calls in the log that have no outcome yet. It writes their outcomes, with the
+ * changes of the state, to the log before any caller gets an answer.
  *
- * <p>The primary is the longest-serving replica. A new <em>term</em> begins whenever it changes, and the outcomes of a term are numbered. All members
- * ignore an outcome that is ordered after its term has ended. The next primary executes those calls again, on the state without them.
+ * <p>The primary is the longest-serving replica. A new <em>term</em> begins whenever it changes, and the outcomes of a
+ * term are numbered. All members ignore an outcome that is ordered after its term has ended. The next primary executes
+ * those calls again, on the state without them.
  */
 final class HotStandbyReplication implements Replication {
 
@@ -52,7 +53,9 @@ final class HotStandbyReplication implements Replication {
         attempt();
     }
 
-    /** Starts the next batch only when the last one is in the log. So the object is at most one batch ahead of the log. */
+    /**
+     * Starts the next batch only when the last one is in the log. So the object is at most one batch ahead of the log.
+     */
     private void attempt() {
         if (trying || open.isEmpty() || !isPrimary()) {
             return;

@@ -11,8 +11,9 @@ import org.consort.spi.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last calls that came from members with a replica. Such a member answers its own callers. If its object is withdrawn first, as in an update,
- * the other replicas answer from here. The calls are replicated state; the results are local. Recording either allocates nothing.
+ * The last calls that came from members with a replica. Such a member answers its own callers. If its object is
+ * withdrawn first, as in an update, the other replicas answer from here. The calls are replicated state; the results
+ * are local. Recording either allocates nothing.
  */
 final class RecentCalls {
 

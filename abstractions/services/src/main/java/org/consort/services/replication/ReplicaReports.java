@@ -52,7 +52,10 @@ final class ReplicaReports {
         return diverged(poll, replicas);
     }
 
-    /** The digest of the majority of replicas is right. If all have reported and there is no majority, that of the longest-serving replica is. */
+    /**
+     * The digest of the majority of replicas is right. If all have reported and there is no majority, that of the
+     * longest-serving replica is.
+     */
     private static List<MemberId> diverged(Poll poll, List<MemberId> replicas) {
         Map<Long, Integer> counts = new HashMap<>();
         Long right = null;

@@ -16,8 +16,9 @@ import org.consort.spi.replication.SpeculativeResult;
 import org.consort.spi.replication.StateChange;
 
 /**
- * Passive replication with checkpoints: an example of an algorithm that others could write. The first replica executes the calls, and sends its state
- * only after several batches. A replica that takes over executes the calls since the last checkpoint again.
+ * Passive replication with checkpoints: an example of an algorithm that others could write. The first replica executes
+ * the calls, and sends its state only after several batches. A replica that takes over executes the calls since the
+ * last checkpoint again.
  */
 final class PassiveWithCheckpoints implements ReplicationAlgorithm {
 

@@ -18,7 +18,10 @@ import org.consort.spi.service.ServiceInterface;
 import org.consort.spi.service.ServiceMethod;
 import org.junit.jupiter.api.Test;
 
-/** Interfaces of services that extend others: with type variables, bridge methods, default methods, and methods that they inherit twice. */
+/**
+ * Interfaces of services that extend others: with type variables, bridge methods, default methods, and methods that
+ * they inherit twice.
+ */
 class ServiceInterfaceTest {
 
     record Order(String customer, int amount) {}

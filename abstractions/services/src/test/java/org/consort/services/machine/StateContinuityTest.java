@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No call is lost, skipped or repeated when members recover or are updated, replicas disappear, or the interface changes. */
+/**
+ * No call is lost, skipped or repeated when members recover or are updated, replicas disappear, or the interface
+ * changes.
+ */
 class StateContinuityTest {
 
     private final Cluster cluster = new Cluster(2);

@@ -14,9 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the code of features, each call on a thread of its own. A call is interrupted at its deadline. If it still does not return, its
- * thread is abandoned, and its bundle is quarantined until it does. Felix holds that bundle's lock during the call, so any other operation
- * on the bundle would block, and a refresh would do so while holding the lock of the whole framework.
+ * Runs the code of features, each call on a thread of its own. A call is interrupted at its deadline. If it still does
+ * not return, its thread is abandoned, and its bundle is quarantined until it does. Felix holds that bundle's lock
+ * during the call, so any other operation on the bundle would block, and a refresh would do so while holding the lock
+ * of the whole framework.
  */
 final class BundleCalls {
 
@@ -39,7 +40,10 @@ final class BundleCalls {
         return Set.copyOf(quarantined);
     }
 
-    /** Starts a bundle until the framework stops. Ignores a lazy activation policy, so that a failing activator fails the deployment. */
+    /**
+     * Starts a bundle until the framework stops. Ignores a lazy activation policy, so that a failing activator fails
+     * the deployment.
+     */
     void start(Bundle bundle, Deadline deadline) {
         change(bundle, "start", deadline, () -> {
             bundle.start(Bundle.START_TRANSIENT);

@@ -50,7 +50,10 @@ record BundleJar(BundleArtifact artifact, Path file, String name, Version versio
         }
     }
 
-    /** Returns whether the container has this very bundle, whose copy is then used. Throws if the jar conflicts with one of its bundles. */
+    /**
+     * Returns whether the container has this very bundle, whose copy is then used. Throws if the jar conflicts with one
+     * of its bundles.
+     */
     boolean isProvidedBy(List<Bundle> container) {
         boolean provided = false;
         for (Bundle bundle : container) {

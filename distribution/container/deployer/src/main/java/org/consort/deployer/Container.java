@@ -19,7 +19,10 @@ import org.osgi.service.resolver.Resolver;
 record Container(
         BundleContext context, FeatureHooks hooks, ConfigurationAdmin admin, Health health, Resolver resolver) {
 
-    /** The bundles that belong to no feature. Excludes the copies that the shell installs for a moment to check a file in deploy/. */
+    /**
+     * The bundles that belong to no feature. Excludes the copies that the shell installs for a moment to check a file
+     * in deploy/.
+     */
     List<Bundle> bundles() {
         return Stream.of(context.getBundles())
                 .filter(bundle ->
@@ -39,8 +42,8 @@ record Container(
     }
 
     /**
-     * Starts the bundles that the launcher defers, so that all members resolve against the same bundles. Afterwards, the files in etc/ and
-     * deploy/ have been read, too.
+     * Starts the bundles that the launcher defers, so that all members resolve against the same bundles. Afterwards,
+     * the files in etc/ and deploy/ have been read, too.
      */
     void awaitStarted(Deadline deadline) {
         try {

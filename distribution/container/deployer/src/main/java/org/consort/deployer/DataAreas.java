@@ -17,9 +17,9 @@ import org.consort.internal.FileTrees;
 import org.osgi.framework.Bundle;
 
 /**
- * Passes data areas on between the bundles of one group's features. Each version is a new bundle, and so is the same version after a restart or a
- * rejoin. In between, its area is in {@code features/GROUP/DIGEST-NAME} of the system bundle's area. The launcher saves areas there too.
- * Used on the thread of the group's tasks.
+ * Passes data areas on between the bundles of one group's features. Each version is a new bundle, and so is the same
+ * version after a restart or a rejoin. In between, its area is in {@code features/GROUP/DIGEST-NAME} of the system
+ * bundle's area. The launcher saves areas there too. Used on the thread of the group's tasks.
  */
 final class DataAreas {
 

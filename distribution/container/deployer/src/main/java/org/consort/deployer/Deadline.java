@@ -18,7 +18,9 @@ final class Deadline {
     private static final Logger LOG = LoggerFactory.getLogger(Deadline.class);
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** A step that begins just before the deadline still gets this long, so that it is not mistaken for one that blocks. */
+    /**
+     * A step that begins just before the deadline still gets this long, so that it is not mistaken for one that blocks.
+     */
     private static final long MIN_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final long MIN_POLL_MILLIS = 10;

@@ -40,8 +40,8 @@ final class DeployerSettings {
     }
 
     /**
-     * Reads the current settings. Config Admin notifies components asynchronously, so a component's own copy could still lack the
-     * truststore when the first feature arrives.
+     * Reads the current settings. Config Admin notifies components asynchronously, so a component's own copy could
+     * still lack the truststore when the first feature arrives.
      */
     static DeployerSettings read(ConfigurationAdmin admin, BundleContext context) throws IOException {
         Map<String, Object> values = FeatureConfigurations.list(admin, "(service.pid=" + PID + ")").stream()

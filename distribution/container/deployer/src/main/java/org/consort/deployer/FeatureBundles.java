@@ -42,7 +42,10 @@ final class FeatureBundles {
     private final String group;
     private final BundleCalls calls;
 
-    /** The usable bundles by digest. Any other bundle of the group is uninstalled as soon as no quarantined bundle depends on it. */
+    /**
+     * The usable bundles by digest. Any other bundle of the group is uninstalled as soon as no quarantined bundle
+     * depends on it.
+     */
     private final Map<String, Bundle> installed = new HashMap<>();
 
     /** The shown bundles, in the order in which they start. */
@@ -88,7 +91,10 @@ final class FeatureBundles {
                 + " copies of it: restart this node");
     }
 
-    /** The bundles that must be stopped and refreshed before the target can run: those that leave, hosts of new fragments, and their dependents. */
+    /**
+     * The bundles that must be stopped and refreshed before the target can run: those that leave, hosts of new
+     * fragments, and their dependents.
+     */
     Set<Bundle> affectedBy(List<Bundle> target) {
         Set<Bundle> roots = new HashSet<>();
         for (Bundle bundle : all()) {
@@ -117,7 +123,8 @@ final class FeatureBundles {
     }
 
     /**
-     * Stops the bundles that leave or need other wires, and shows exactly the bundles of these jars. The previous ones stay installed.
+     * Stops the bundles that leave or need other wires, and shows exactly the bundles of these jars. The previous ones
+     * stay installed.
      *
      * @param restart further bundles to stop
      * @return the shown bundles
@@ -148,7 +155,10 @@ final class FeatureBundles {
         data.save();
     }
 
-    /** Stops bundles in the reverse order of their start. A bundle that fails to stop must not prevent its own replacement. */
+    /**
+     * Stops bundles in the reverse order of their start. A bundle that fails to stop must not prevent its own
+     * replacement.
+     */
     private void stop(Collection<Bundle> bundles, Deadline deadline) {
         List<Bundle> ordered = new ArrayList<>(bundles);
         ordered.sort(Comparator.<Bundle>comparingInt(visible::indexOf).reversed());

@@ -17,7 +17,10 @@ import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
 
-/** The configurations that one group's features have in Config Admin. Each is a map of properties, and is identified by its PID. */
+/**
+ * The configurations that one group's features have in Config Admin. Each is a map of properties, and is identified by
+ * its PID.
+ */
 final class FeatureConfigurations {
 
     /** A private property with the name of the group. The launcher knows it, too. */
@@ -83,7 +86,10 @@ final class FeatureConfigurations {
         }
     }
 
-    /** Creates, updates and deletes the group's configurations. Leaves those alone that are unchanged, or that someone else has set. */
+    /**
+     * Creates, updates and deletes the group's configurations. Leaves those alone that are unchanged, or that someone
+     * else has set.
+     */
     void apply(Map<String, Map<String, Object>> wanted) throws IOException {
         Map<String, Map<String, Object>> outdated = new LinkedHashMap<>(wanted);
         for (Configuration present : list(admin, "(service.pid=*)")) {

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parts of a feature's JSON document that a runtime needs (OSGi Compendium, chapter 159).
  *
- * @param configurations the properties by PID, with the variables substituted; the PID of a factory configuration is {@code factory~name}
+ * @param configurations the properties by PID, with the variables substituted; the PID of a factory configuration is
+ *     {@code factory~name}
  */
 record FeatureDocument(String id, List<BundleEntry> bundles, Map<String, Map<String, Object>> configurations) {
 
@@ -76,7 +77,9 @@ record FeatureDocument(String id, List<BundleEntry> bundles, Map<String, Map<Str
         }
     }
 
-    /** Parses the document of a feature that another member has submitted, and checks that it describes that feature. */
+    /**
+     * Parses the document of a feature that another member has submitted, and checks that it describes that feature.
+     */
     static FeatureDocument of(FeatureDefinition feature) throws IOException {
         FeatureDocument document = parse("feature " + feature.id(), feature.json());
         List<String> listed = document.bundles.stream().map(BundleEntry::id).toList();
@@ -206,7 +209,10 @@ record FeatureDocument(String id, List<BundleEntry> bundles, Map<String, Map<Str
         throw new IllegalArgumentException("'" + key + "' must be a JSON object");
     }
 
-    /** Substitutes the variables of one document. Each use copies a value, so a small document could otherwise fill every member's heap. */
+    /**
+     * Substitutes the variables of one document. Each use copies a value, so a small document could otherwise fill
+     * every member's heap.
+     */
     private static final class Variables {
 
         private static final int MAX_SUBSTITUTED_CHARS = 1 << 20;

@@ -19,13 +19,16 @@ import org.osgi.framework.wiring.BundleRequirement;
 import org.osgi.framework.wiring.BundleRevision;
 
 /**
- * Isolates the bundles of features. A feature's bundle is hidden until its group shows it: it gets no wires, and provides none. A
- * shown bundle provides capabilities only to the shown bundles of its own group. So no other bundle ever depends on a feature, and
- * refreshing a feature never restarts one. Thread-safe.
+ * Isolates the bundles of features. A feature's bundle is hidden until its group shows it: it gets no wires, and
+ * provides none. A shown bundle provides capabilities only to the shown bundles of its own group. So no other bundle
+ * ever depends on a feature, and refreshing a feature never restarts one. Thread-safe.
  */
 final class FeatureHooks implements ResolverHook, CollisionHook {
 
-    /** The locations of feature bundles are {@code feature:GROUP/SHA256}. The launcher and the shell know this prefix, too. */
+    /**
+     * The locations of feature bundles are {@code feature:GROUP/SHA256}. The launcher and the shell know this prefix,
+     * too.
+     */
     private static final String SCHEME = "feature:";
 
     private final Map<String, Set<Bundle>> visible = new ConcurrentHashMap<>();

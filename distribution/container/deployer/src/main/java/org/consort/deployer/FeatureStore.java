@@ -39,8 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The features of one group on disk: an index of the committed features, and their jars, named by SHA-256. Each file is synced and then
- * renamed, so a crash leaves the old or the new index. The folder is created by the first write.
+ * The features of one group on disk: an index of the committed features, and their jars, named by SHA-256. Each file is
+ * synced and then renamed, so a crash leaves the old or the new index. The folder is created by the first write.
  */
 final class FeatureStore {
 

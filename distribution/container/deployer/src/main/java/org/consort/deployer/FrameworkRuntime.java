@@ -23,7 +23,10 @@ import org.osgi.framework.Bundle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the features of one group. Each task compares the framework with the state to reach, so it works after any failure. */
+/**
+ * Runs the features of one group. Each task compares the framework with the state to reach, so it works after any
+ * failure.
+ */
 final class FrameworkRuntime implements FeatureRuntime {
 
     private static final Logger LOG = LoggerFactory.getLogger(FrameworkRuntime.class);

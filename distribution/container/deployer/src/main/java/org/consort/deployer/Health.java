@@ -63,8 +63,8 @@ final class Health {
     }
 
     /**
-     * Other components may lack a reference on purpose. A health check that does so would never be asked. One without its configuration is
-     * not in use: Felix's own bundles contain many of those.
+     * Other components may lack a reference on purpose. A health check that does so would never be asked. One without
+     * its configuration is not in use: Felix's own bundles contain many of those.
      */
     private Optional<String> problem(ComponentDescriptionDTO component) {
         boolean isCheck = List.of(component.serviceInterfaces).contains(HEALTH_CHECK);

@@ -24,7 +24,9 @@ import java.util.jar.Manifest;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Checks that every entry of a jar is signed by a certificate that chains to a truststore. Revocation is not checked. */
+/**
+ * Checks that every entry of a jar is signed by a certificate that chains to a truststore. Revocation is not checked.
+ */
 final class JarSignatures {
 
     private static final Pattern SIGNATURE_FILE =
@@ -91,7 +93,10 @@ final class JarSignatures {
                 : SIGNATURE_FILE.matcher(entry.getName()).matches();
     }
 
-    /** The JDK does not notice that a signed entry is missing, such as the description of a component that checks access. */
+    /**
+     * The JDK does not notice that a signed entry is missing, such as the description of a component that checks
+     * access.
+     */
     private void checkComplete(String bundle, JarFile jar, Set<String> names) throws IOException {
         Manifest manifest = Objects.requireNonNullElse(jar.getManifest(), new Manifest());
         manifest.getEntries().forEach((name, section) -> {

@@ -120,11 +120,10 @@ final class MavenRepositories {
                                                 new IOException("it has more than " + limitBytes + " bytes"));
                                     }
                                 }));
-        exchange.thenAccept(response -> status.complete(response.statusCode()))
-                .exceptionally(failure -> {
-                    status.completeExceptionally(failure);
-                    return null;
-                });
+        exchange.thenAccept(response -> status.complete(response.statusCode())).exceptionally(failure -> {
+            status.completeExceptionally(failure);
+            return null;
+        });
         try {
             return isFound(uri, status) ? Optional.of(body.toByteArray()) : Optional.empty();
         } finally {

@@ -75,8 +75,9 @@ final class Plan {
     }
 
     /**
-     * The jars that belong only to features whose configurations differ in the other plan. Their bundles are restarted. Config Admin
-     * notifies running bundles asynchronously, so a health check could otherwise still see the previous configuration.
+     * The jars that belong only to features whose configurations differ in the other plan. Their bundles are restarted.
+     * Config Admin notifies running bundles asynchronously, so a health check could otherwise still see the previous
+     * configuration.
      */
     Collection<BundleJar> reconfiguredSince(Plan other) {
         Predicate<Part> same = part -> other.parts.stream()

@@ -55,7 +55,9 @@ final class Replicas {
                 .findFirst();
     }
 
-    /** Asks about the registered object. The list of replicas could still describe the object of the previous version. */
+    /**
+     * Asks about the registered object. The list of replicas could still describe the object of the previous version.
+     */
     private Optional<String> problem(ServiceReference<?> service) {
         Optional<Services> services = services();
         if (services.isEmpty()) {

@@ -20,9 +20,10 @@ import org.osgi.framework.wiring.BundleWire;
 import org.osgi.framework.wiring.BundleWiring;
 
 /**
- * Hides a service from the container's bundles that would need a feature's package to use it. Config Admin, for example, uses any Coordinator
- * that it finds, and then imports its package dynamically. {@link FeatureHooks} refuses that import, so every change of a configuration would
- * fail. Whiteboards that do not import the package, such as the shell's, still see the service. Thread-safe.
+ * Hides a service from the container's bundles that would need a feature's package to use it. Config Admin, for
+ * example, uses any Coordinator that it finds, and then imports its package dynamically. {@link FeatureHooks} refuses
+ * that import, so every change of a configuration would fail. Whiteboards that do not import the package, such as the
+ * shell's, still see the service. Thread-safe.
  */
 final class ServiceHooks implements FindHook, EventListenerHook {
 

@@ -26,8 +26,9 @@ import org.osgi.service.resolver.ResolveContext;
 import org.osgi.service.resolver.Resolver;
 
 /**
- * Checks that a group's bundles would resolve, without changing the framework. All of them count as unresolved, so this also finds a running
- * bundle that needs one that is removed. It offers the same providers as {@link FeatureHooks} will.
+ * Checks that a group's bundles would resolve, without changing the framework. All of them count as unresolved, so this
+ * also finds a running bundle that needs one that is removed. It offers the same providers as {@link FeatureHooks}
+ * will.
  */
 final class TrialResolution extends ResolveContext {
 

@@ -48,7 +48,9 @@ import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.resolver.Resolver;
 
-/** A base for tests: Felix with Config Admin and the component runtime, and the runtime of a real group with one member. */
+/**
+ * A base for tests: Felix with Config Admin and the component runtime, and the runtime of a real group with one member.
+ */
 abstract class EmbeddedFelix {
 
     static final Await AWAIT = Await.real(20_000);

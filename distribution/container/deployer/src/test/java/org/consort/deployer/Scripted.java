@@ -9,8 +9,8 @@ import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 
 /**
- * The code of the generated bundles: an activator, a component and a health check. Each bundle has its own copy of this class, so it
- * finds the test's script in the service registry.
+ * The code of the generated bundles: an activator, a component and a health check. Each bundle has its own copy of this
+ * class, so it finds the test's script in the service registry.
  */
 public final class Scripted implements BundleActivator, HealthCheck {
 

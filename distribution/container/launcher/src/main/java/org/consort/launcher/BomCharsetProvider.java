@@ -12,7 +12,10 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Provides UTF-8 that skips a byte order mark. The name of a charset is the only way to tell File Install how to read a file. */
+/**
+ * Provides UTF-8 that skips a byte order mark. The name of a charset is the only way to tell File Install how to read a
+ * file.
+ */
 public final class BomCharsetProvider extends CharsetProvider {
 
     static final String NAME = "x-consort-utf-8-bom";

@@ -38,7 +38,10 @@ final class BundleFolder {
         this.context = context;
     }
 
-    /** Installs and starts the bundles of all levels up to this one. Uninstalls, at any level, bundles that are no longer in the folder. */
+    /**
+     * Installs and starts the bundles of all levels up to this one. Uninstalls, at any level, bundles that are no
+     * longer in the folder.
+     */
     void synchronize(int level) throws IOException, BundleException {
         Map<String, Bundle> known = new HashMap<>();
         for (Bundle bundle : context.getBundles()) {

@@ -20,8 +20,9 @@ final class ConfigurationCache {
     private ConfigurationCache() {}
 
     /**
-     * Deletes those that came from files, which File Install reads again. Otherwise they would be in force until then, and forever if the file is
-     * gone or invalid. Also deletes those of features, and that of Felix HTTP, which would open a port without an access check. Call it when the home is locked, and before bundles start.
+     * Deletes those that came from files, which File Install reads again. Otherwise they would be in force until then,
+     * and forever if the file is gone or invalid. Also deletes those of features, and that of Felix HTTP, which would
+     * open a port without an access check. Call it when the home is locked, and before bundles start.
      */
     static void dropDerived(Path bundleCache) throws IOException {
         try (Stream<Path> bundles = Files.list(bundleCache)) {

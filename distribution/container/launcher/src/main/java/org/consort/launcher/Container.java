@@ -24,7 +24,9 @@ import org.osgi.framework.launch.FrameworkFactory;
 /** An OSGi framework with the distribution's bundles, from its start to its graceful stop. */
 public final class Container {
 
-    /** A node waits five seconds for its groups to agree on a view without it. Transports and logs need some time more. */
+    /**
+     * A node waits five seconds for its groups to agree on a view without it. Transports and logs need some time more.
+     */
     private static final long STOP_MILLIS = 15_000;
 
     private final ContainerHome home;
@@ -120,8 +122,8 @@ public final class Container {
     }
 
     /**
-     * The deployer installs the bundles of features again when the node has joined. Until it has started, nothing would keep the container's
-     * bundles from being wired to them.
+     * The deployer installs the bundles of features again when the node has joined. Until it has started, nothing would
+     * keep the container's bundles from being wired to them.
      */
     private static void uninstallFeatures(BundleContext context) throws BundleException, IOException {
         // Of several copies of one jar, the last one was in use.
@@ -135,7 +137,10 @@ public final class Container {
         }
     }
 
-    /** Moves a bundle's data area to where the deployer's {@code DataAreas} finds it. A bundle that was only prepared has no files. */
+    /**
+     * Moves a bundle's data area to where the deployer's {@code DataAreas} finds it. A bundle that was only prepared
+     * has no files.
+     */
     private static void saveData(Bundle bundle, Path folder) throws IOException {
         File area = bundle.getDataFile("");
         String[] files = area == null ? null : area.list();

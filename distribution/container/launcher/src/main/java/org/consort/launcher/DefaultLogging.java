@@ -23,9 +23,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The logging of a container whose {@code etc} has no {@code logback.xml}. Consort logs from INFO on, other libraries from WARN on, to
- * {@code log/consort.log} (ten files of 10 MB) and to the console. In the background, only errors go to the console, because nothing truncates the
- * file that it is redirected to. Reading the same configuration from a file would take a tenth of the startup time.
+ * The logging of a container whose {@code etc} has no {@code logback.xml}. Consort logs from INFO on, other libraries
+ * from WARN on, to {@code log/consort.log} (ten files of 10 MB) and to the console. In the background, only errors go
+ * to the console, because nothing truncates the file that it is redirected to. Reading the same configuration from a
+ * file would take a tenth of the startup time.
  */
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_TOP_PRIORITY)
 public final class DefaultLogging extends ContextAwareBase implements Configurator {
@@ -81,7 +82,8 @@ public final class DefaultLogging extends ContextAwareBase implements Configurat
     }
 
     /**
-     * The HTTP server logs a stack trace for each client that disconnects before it has its response. So every user of the machine could fill the disk.
+     * The HTTP server logs a stack trace for each client that disconnects before it has its response. So every user of
+     * the machine could fill the disk.
      */
     private static final class DisconnectedClients extends Filter<ILoggingEvent> {
         @Override

@@ -11,9 +11,9 @@ import org.osgi.framework.launch.Framework;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
 
 /**
- * Installs and starts the bundles of start levels above the initial one. They take as long to start as all others together, and are not needed before
- * the groups have formed. This is a {@link Runnable} service with the property {@code consort.start=late}; the component that knows when the groups
- * have formed runs it.
+ * Installs and starts the bundles of start levels above the initial one. They take as long to start as all others
+ * together, and are not needed before the groups have formed. This is a {@link Runnable} service with the property
+ * {@code consort.start=late}; the component that knows when the groups have formed runs it.
  */
 final class DeferredBundles implements Runnable {
 
@@ -46,7 +46,10 @@ final class DeferredBundles implements Runnable {
                 .registerService(Runnable.class, this, new Hashtable<>(Map.of("consort.start", "late")));
     }
 
-    /** Starts the bundles, and returns when they have started. Later calls wait for the first, and do nothing. Any thread. */
+    /**
+     * Starts the bundles, and returns when they have started. Later calls wait for the first, and do nothing. Any
+     * thread.
+     */
     @Override
     public void run() {
         lock.lock();

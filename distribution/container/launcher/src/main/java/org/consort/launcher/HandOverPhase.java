@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The first phase of a planned stop, in which jobs and standby services move to other nodes. All bundles still run.
  *
- * <p>A bundle takes part with a service {@code Function<Duration, Optional<String>>} that has the property {@code consort.handover=true}. It is called
- * again and again with the time limit of the whole phase, does not block, and returns what it still waits for. The launcher shares only the JDK's
- * types with bundles.
+ * <p>A bundle takes part with a service {@code Function<Duration, Optional<String>>} that has the property
+ * {@code consort.handover=true}. It is called again and again with the time limit of the whole phase, does not block,
+ * and returns what it still waits for. The launcher shares only the JDK's types with bundles.
  */
 final class HandOverPhase {
 

@@ -15,13 +15,16 @@ import org.osgi.util.tracker.ServiceTracker;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects OSGi's log service and SLF4J. What bundles log to the log service goes to SLF4J, and so to the log file. Errors logged to SLF4J go to the
- * log service, where {@code status} and other commands find them. The logging classes are on the class path, because they load several times as fast
- * there.
+ * Connects OSGi's log service and SLF4J. What bundles log to the log service goes to SLF4J, and so to the log file.
+ * Errors logged to SLF4J go to the log service, where {@code status} and other commands find them. The logging classes
+ * are on the class path, because they load several times as fast there.
  */
 final class LogBridge extends AppenderBase<ILoggingEvent> {
 
-    /** Prefix of the loggers of the framework. Other entries of the system bundle are from this class, and are not passed on. */
+    /**
+     * Prefix of the loggers of the framework. Other entries of the system bundle are from this class, and are not
+     * passed on.
+     */
     private static final String EVENTS = "Events.";
 
     private final ServiceTracker<LogService, LogService> services;

@@ -5,7 +5,10 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
-/** Packages of the class path that the system bundle exports to all bundles. Libraries load several times as fast from the class path. */
+/**
+ * Packages of the class path that the system bundle exports to all bundles. Libraries load several times as fast from
+ * the class path.
+ */
 public final class SharedPackages {
 
     private static final String LIST = "shared-packages.txt";

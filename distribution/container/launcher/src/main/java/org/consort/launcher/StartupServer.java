@@ -18,8 +18,9 @@ import org.consort.launcher.client.EtcFolder;
 import org.consort.launcher.client.TextFile;
 
 /**
- * Answers probes at the address of the HTTP server until that server opens, which is late in the startup. The answers are that the process is live
- * and that it is not ready, for which no credentials are needed. A single thread serves all clients without blocking.
+ * Answers probes at the address of the HTTP server until that server opens, which is late in the startup. The answers
+ * are that the process is live and that it is not ready, for which no credentials are needed. A single thread serves
+ * all clients without blocking.
  */
 final class StartupServer implements Closeable {
 

@@ -16,12 +16,15 @@ import org.osgi.framework.ServiceFactory;
 import org.osgi.framework.ServiceRegistration;
 
 /**
- * Gives each bundle its own {@link GroupClient}s, and closes them when the bundle has released all services of the node. The framework releases
- * them when the bundle stops, or fails to start. Thread-safe.
+ * Gives each bundle its own {@link GroupClient}s, and closes them when the bundle has released all services of the
+ * node. The framework releases them when the bundle stops, or fails to start. Thread-safe.
  */
 final class BundleClients {
 
-    /** A bundle with the value {@code node} holds things for others. For example, the locks of HTTP clients must survive a restart of the server. */
+    /**
+     * A bundle with the value {@code node} holds things for others. For example, the locks of HTTP clients must survive
+     * a restart of the server.
+     */
     private static final String HEADER = "Consort-Holds";
 
     private final Map<Bundle, User> users = new HashMap<>();
@@ -31,7 +34,10 @@ final class BundleClients {
         this.isStopping = isStopping;
     }
 
-    /** Returns a service. Its object is made for each bundle, from the function that gives that bundle's facade of a group. */
+    /**
+     * Returns a service. Its object is made for each bundle, from the function that gives that bundle's facade of a
+     * group.
+     */
     ServiceFactory<Object> service(Function<UnaryOperator<Group>, Object> create) {
         return new ServiceFactory<>() {
             @Override

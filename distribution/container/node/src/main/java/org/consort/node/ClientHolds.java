@@ -42,7 +42,10 @@ final class ClientHolds {
     private final Environment environment;
     private final Map<Object, Runnable> releases = new ConcurrentHashMap<>();
 
-    /** Nothing reports the end of a claim, a snapshot or a communicator, so they are checked whenever their number has doubled. */
+    /**
+     * Nothing reports the end of a claim, a snapshot or a communicator, so they are checked whenever their number has
+     * doubled.
+     */
     private final Map<Registration, BooleanSupplier> unwatched = new ConcurrentHashMap<>();
 
     private volatile int nextCheckSize;

@@ -30,11 +30,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One group of this container. Joins as soon as the modules that it needs are installed, and
- * registers its {@linkplain GroupServices services}. When one of its modules is removed, the group stays in place and waits for another version of
- * it. If it can't, the node leaves the group first, and joins again when the module is back.
+ * One group of this container. Joins as soon as the modules that it needs are installed, and registers its
+ * {@linkplain GroupServices services}. When one of its modules is removed, the group stays in place and waits for
+ * another version of it. If it can't, the node leaves the group first, and joins again when the module is back.
  *
- * <p>Every event leads to {@link #reconcile}, which compares the latest configuration with what runs, and takes the next step.
+ * <p>Every event leads to {@link #reconcile}, which compares the latest configuration with what runs, and takes the
+ * next step.
  */
 final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListener {
 
@@ -55,7 +56,9 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     /** Present once the node has been a member. */
     private Optional<StackEdits> edits = Optional.empty();
 
-    /** The last version that needs nothing more. It is not validated again, since a module may be away for an update. */
+    /**
+     * The last version that needs nothing more. It is not validated again, since a module may be away for an update.
+     */
     private Optional<Map<String, String>> applied = Optional.empty();
 
     /** A group that can't continue with the new version of a module. */
@@ -76,7 +79,9 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         configuration.update(properties);
     }
 
-    /** Some tools delete a file before they write it. So a group with state waits a while for its next configuration. */
+    /**
+     * Some tools delete a file before they write it. So a group with state waits a while for its next configuration.
+     */
     void deleted() {
         orphanUntilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(ORPHAN_SECONDS);
         node.claims.remove(this);
@@ -278,7 +283,10 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         configuration.applySoon();
     }
 
-    /** The group's thread is only asked to release the module. This call waits until it has, since the module's classes are removed next. */
+    /**
+     * The group's thread is only asked to release the module. This call waits until it has, since the module's classes
+     * are removed next.
+     */
     @Override
     public void moduleRemoving(Object module) {
         Optional<Group> joined = joined();

@@ -21,9 +21,10 @@ import org.osgi.service.metatype.MetaTypeProvider;
 import org.osgi.service.metatype.ObjectClassDefinition;
 
 /**
- * Describes the configuration of this node and its groups to tools such as the Felix web console. The choices for a group are looked up in the
- * container each time, so that protocols and transports of other vendors can be chosen like those that come with Consort. The configured value is
- * always among the choices, since a tool would silently replace it otherwise.
+ * Describes the configuration of this node and its groups to tools such as the Felix web console. The choices for a
+ * group are looked up in the container each time, so that protocols and transports of other vendors can be chosen like
+ * those that come with Consort. The configured value is always among the choices, since a tool would silently replace
+ * it otherwise.
  */
 @Component(
         service = MetaTypeProvider.class,
@@ -137,7 +138,10 @@ public final class ConsortMetaType implements MetaTypeProvider {
                         AttributeForm.list("abstractions", "Models", "Models of the group; empty for all installed")));
     }
 
-    /** The default first, then what is installed or configured. A form writes its defaults, so the stack has none: they would be edits. */
+    /**
+     * The default first, then what is installed or configured. A form writes its defaults, so the stack has none: they
+     * would be edits.
+     */
     private Map<String, String> choices(String key, String byDefault, Stream<String> present) {
         Map<String, String> choices = new LinkedHashMap<>();
         Stream.of(Stream.of(byDefault), present.sorted(), configured(key).sorted())

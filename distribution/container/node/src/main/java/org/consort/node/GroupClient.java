@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group as one part of an application uses it, such as a bundle. It records what that part registers and holds. To that part, {@link #close}
- * looks as if the node had left the group. Thread-safe.
+ * A group as one part of an application uses it, such as a bundle. It records what that part registers and holds. To
+ * that part, {@link #close} looks as if the node had left the group. Thread-safe.
  */
 public final class GroupClient {
 
@@ -78,7 +78,10 @@ public final class GroupClient {
         return facade;
     }
 
-    /** Gives leaders and holders {@code leave.grace.ms} to finish. Then refuses all calls, closes the registrations, and releases what is still held. */
+    /**
+     * Gives leaders and holders {@code leave.grace.ms} to finish. Then refuses all calls, closes the registrations, and
+     * releases what is still held.
+     */
     public CompletableFuture<Void> close() {
         return grace.begin().thenRun(holds::end);
     }

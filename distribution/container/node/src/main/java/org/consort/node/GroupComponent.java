@@ -9,7 +9,10 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 
-/** Passes a configuration {@code org.consort.group~NAME} to its {@link ConfiguredGroup}, which survives if the file is replaced or renamed. */
+/**
+ * Passes a configuration {@code org.consort.group~NAME} to its {@link ConfiguredGroup}, which survives if the file is
+ * replaced or renamed.
+ */
 @Component(
         service = {},
         configurationPid = ConsortMetaType.GROUP,

@@ -37,7 +37,8 @@ public final class GroupConfiguration {
     }
 
     /**
-     * Returns the configuration that a node with this data directory starts with: it has the stack that the group last ran on.
+     * Returns the configuration that a node with this data directory starts with: it has the stack that the group last
+     * ran on.
      *
      * @throws IllegalArgumentException as {@link #read} does, or if the recorded stack can't be read
      */
@@ -105,7 +106,9 @@ public final class GroupConfiguration {
         return all;
     }
 
-    /** The settings whose change requires a rejoin: all but the stack, the seeds, and the settings of these protocols. */
+    /**
+     * The settings whose change requires a rejoin: all but the stack, the seeds, and the settings of these protocols.
+     */
     static Map<String, String> local(Map<String, String> given, List<String> protocols) {
         Map<String, String> local = new TreeMap<>(read(given).settings());
         local.keySet().removeIf(key -> key.equals("security") || protocols.contains(key.replaceFirst("\\..*", "")));

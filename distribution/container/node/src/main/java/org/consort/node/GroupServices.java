@@ -12,8 +12,9 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 
 /**
- * The services of a joined group: the {@link Group}, with its stack as properties, and the API of each of its models. Components are activated on
- * the calling thread and may wait for the group, so none of the group's threads may call this. Thread-safe.
+ * The services of a joined group: the {@link Group}, with its stack as properties, and the API of each of its models.
+ * Components are activated on the calling thread and may wait for the group, so none of the group's threads may call
+ * this. Thread-safe.
  */
 final class GroupServices {
 

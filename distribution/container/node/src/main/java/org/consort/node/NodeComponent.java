@@ -102,7 +102,10 @@ public final class NodeComponent {
         }
     }
 
-    /** True once the container has started all its bundles: before that, a missing model may just not have been started yet. */
+    /**
+     * True once the container has started all its bundles: before that, a missing model may just not have been started
+     * yet.
+     */
     boolean isStarted() {
         return bundles.getBundle(0).getState() == org.osgi.framework.Bundle.ACTIVE;
     }

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks each version of the configuration {@code org.consort.node}. A change restarts the node. It is refused if a group may depend on
- * the node, because the same change at all nodes would erase the groups in memory.
+ * Checks each version of the configuration {@code org.consort.node}. A change restarts the node. It is refused if a
+ * group may depend on the node, because the same change at all nodes would erase the groups in memory.
  */
 @Component(
         service = {},
@@ -43,7 +43,9 @@ public final class NodeConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(NodeConfiguration.class);
     private static final List<String> KNOWN = List.of("name", "properties", "data");
 
-    /** The configuration in effect. This service outlives the component, so that a deleted file does not stop the node. */
+    /**
+     * The configuration in effect. This service outlives the component, so that a deleted file does not stop the node.
+     */
     public static final class Accepted {
         final NodeSettings settings;
         final Path data;
@@ -113,7 +115,10 @@ public final class NodeConfiguration {
         }
     }
 
-    /** The setting {@code data}, else the framework property {@code consort.data}, else a directory in the home of our own container. */
+    /**
+     * The setting {@code data}, else the framework property {@code consort.data}, else a directory in the home of our
+     * own container.
+     */
     static Path dataDirectory(String setting, Function<String, @Nullable String> framework) {
         String home = framework.apply("consort.home");
         if (home != null && !setting.isEmpty()) {

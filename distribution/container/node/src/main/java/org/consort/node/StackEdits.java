@@ -15,7 +15,10 @@ import org.consort.spi.Blocking;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Proposes a member's edits of the stack to its group, one at a time, and keeps the {@link StackRecord}. One thread at a time. */
+/**
+ * Proposes a member's edits of the stack to its group, one at a time, and keeps the {@link StackRecord}. One thread at
+ * a time.
+ */
 final class StackEdits {
 
     private static final Logger LOG = LoggerFactory.getLogger(StackEdits.class);
@@ -29,7 +32,10 @@ final class StackEdits {
     private final Runnable whenDecided;
     private StackRecord record;
 
-    /** The last version that was in the file. Edits through Config Admin are not, and the next reading of the file must not undo them. */
+    /**
+     * The last version that was in the file. Edits through Config Admin are not, and the next reading of the file must
+     * not undo them.
+     */
     private Map<String, String> filed;
 
     private Map<String, String> inFile = Map.of();

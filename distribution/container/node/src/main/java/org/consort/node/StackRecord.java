@@ -24,8 +24,9 @@ import org.consort.host.base.runtime.PrivateDirectory;
 import org.consort.spi.Settings;
 
 /**
- * How a group's stack has moved away from this node's configuration. Any member can change the stack, and nobody rewrites the configuration. So
- * only its edits count: a line that still says {@code security = none} must not undo the encryption, at the next edit or at a restart. See ADR 66.
+ * How a group's stack has moved away from this node's configuration. Any member can change the stack, and nobody
+ * rewrites the configuration. So only its edits count: a line that still says {@code security = none} must not undo the
+ * encryption, at the next edit or at a restart. See ADR 66.
  *
  * @param configured the last version of the configuration whose edits of the stack are dealt with
  * @param current the same with the stack that the group runs on, and with the seeds on their transports
@@ -43,7 +44,8 @@ record StackRecord(Map<String, String> configured, Map<String, String> current) 
     }
 
     /**
-     * A three-way merge: returns the next version, with the current values for the keys of the stack that it has not edited.
+     * A three-way merge: returns the next version, with the current values for the keys of the stack that it has not
+     * edited.
      *
      * @param isMember whether the edit is for the running group. Another transport then leaves the seeds where they are
      */
@@ -70,7 +72,10 @@ record StackRecord(Map<String, String> configured, Map<String, String> current) 
         return GroupConfiguration.withSeeds(merged, seeds);
     }
 
-    /** A missing line never changes a running group: the file may be half written, and the defaults are neither encrypted nor durable. */
+    /**
+     * A missing line never changes a running group: the file may be half written, and the defaults are neither
+     * encrypted nor durable.
+     */
     private boolean isEdited(Map<String, String> next, String key, boolean isMember) {
         String line = next.getOrDefault(key, "");
         return line.isEmpty()

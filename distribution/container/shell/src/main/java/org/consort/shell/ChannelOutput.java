@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 
 /**
- * Writes to a channel while another thread may be reading from it, for example for a command in the background. The JDK's stream would wait for the
- * reader: up to version 18, both take the same lock of the channel.
+ * Writes to a channel while another thread may be reading from it, for example for a command in the background. The
+ * JDK's stream would wait for the reader: up to version 18, both take the same lock of the channel.
  */
 final class ChannelOutput extends OutputStream {
 

@@ -5,7 +5,10 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** A body in chunks, each with its length, and then a length of 0. So a client that dies can't be taken for one that has sent everything. */
+/**
+ * A body in chunks, each with its length, and then a length of 0. So a client that dies can't be taken for one that has
+ * sent everything.
+ */
 final class ChunkedInput extends InputStream {
 
     private final DataInputStream in;

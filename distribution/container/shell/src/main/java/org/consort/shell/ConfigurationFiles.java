@@ -12,7 +12,10 @@ import java.util.Properties;
 import java.util.stream.Stream;
 import org.consort.shell.Problems.Problem;
 
-/** Finds Consort's files in {@code etc/} that are not in force as they are written. File Install only logs that it can't read one. */
+/**
+ * Finds Consort's files in {@code etc/} that are not in force as they are written. File Install only logs that it can't
+ * read one.
+ */
 final class ConfigurationFiles {
 
     private ConfigurationFiles() {}

@@ -55,7 +55,10 @@ final class ContainerHealth {
         return this;
     }
 
-    /** Checks until the container is healthy, a problem is permanent, or the time is over. Meanwhile prints what it is waiting for. */
+    /**
+     * Checks until the container is healthy, a problem is permanent, or the time is over. Meanwhile prints what it is
+     * waiting for.
+     */
     ContainerHealth await(Duration timeout, PrintStream progress) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         String printed = "";

@@ -10,7 +10,10 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.LoggerFactory;
 
-/** Starts the deferred bundles if {@code org.consort.etcd} is configured. The etcd front end is one of them, so other nodes start faster. */
+/**
+ * Starts the deferred bundles if {@code org.consort.etcd} is configured. The etcd front end is one of them, so other
+ * nodes start faster.
+ */
 @Component(
         service = {},
         immediate = true,

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the HTTP server and its services when this container's groups have formed, if {@code org.consort.http} is configured. If they started at
- * once, members that start together on one machine would take a third longer.
+ * Starts the HTTP server and its services when this container's groups have formed, if {@code org.consort.http} is
+ * configured. If they started at once, members that start together on one machine would take a third longer.
  */
 @Component(
         service = DeferredHttpStart.class,
@@ -32,7 +32,10 @@ public final class DeferredHttpStart {
     private static final Logger LOG = LoggerFactory.getLogger(DeferredHttpStart.class);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** Members that start together join one after the other. A view that has not changed for this long is taken for the last one. */
+    /**
+     * Members that start together join one after the other. A view that has not changed for this long is taken for the
+     * last one.
+     */
     private static final long STABLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** If a group does not form, the server starts after this time, so that users can find out why. */

@@ -24,9 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Installs the jars in {@code deploy/}, which File Install watches. If a jar has the same or a newer version of an installed bundle, that bundle is
- * updated, and gets its original version back when the file is deleted. Any other jar is installed as a new bundle. If a jar is broken, or does not
- * resolve or start, nothing changes, and {@code status} reports it.
+ * Installs the jars in {@code deploy/}, which File Install watches. If a jar has the same or a newer version of an
+ * installed bundle, that bundle is updated, and gets its original version back when the file is deleted. Any other jar
+ * is installed as a new bundle. If a jar is broken, or does not resolve or start, nothing changes, and {@code status}
+ * reports it.
  */
 @Component(
         service = {ArtifactInstaller.class, DeployFolder.class},
@@ -49,7 +50,10 @@ public final class DeployFolder implements ArtifactInstaller {
         uninstallDeleted();
     }
 
-    /** Uninstalls bundles whose files were deleted while the container was stopped. File Install does not know about them. */
+    /**
+     * Uninstalls bundles whose files were deleted while the container was stopped. File Install does not know about
+     * them.
+     */
     private void uninstallDeleted() {
         String home = context.getProperty("consort.home");
         if (home == null) {
@@ -190,7 +194,9 @@ public final class DeployFolder implements ArtifactInstaller {
         }
     }
 
-    /** Returns another file in deploy/ with the same bundle, possibly in another version, which is installed instead. */
+    /**
+     * Returns another file in deploy/ with the same bundle, possibly in another version, which is installed instead.
+     */
     private Optional<File> sameBundle(File gone, String bundle) throws IOException {
         Properties all = index();
         return all.stringPropertyNames().stream()

@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts configured parts again that have failed to start, such as an HTTP server whose port was taken. The cause may be gone, although nobody has changed the
- * configuration, and Declarative Services tries only once. The pauses become longer.
+ * Starts configured parts again that have failed to start, such as an HTTP server whose port was taken. The cause may
+ * be gone, although nobody has changed the configuration, and Declarative Services tries only once. The pauses become
+ * longer.
  */
 @Component(service = FailedParts.class, immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class FailedParts {

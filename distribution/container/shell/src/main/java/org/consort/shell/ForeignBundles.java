@@ -11,7 +11,10 @@ import org.osgi.framework.Constants;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
 
-/** Finds problems of third-party bundles: they do not resolve, or they use an SPI of Consort but register no service for it. */
+/**
+ * Finds problems of third-party bundles: they do not resolve, or they use an SPI of Consort but register no service for
+ * it.
+ */
 final class ForeignBundles {
 
     private static final String OURS = "consort-";
@@ -35,7 +38,10 @@ final class ForeignBundles {
         return found;
     }
 
-    /** The deployer keeps such a bundle unresolved while it is not in use, and reports its problems. It provides nothing to other bundles. */
+    /**
+     * The deployer keeps such a bundle unresolved while it is not in use, and reports its problems. It provides nothing
+     * to other bundles.
+     */
     static boolean isOfFeature(Bundle bundle) {
         return bundle.getLocation().startsWith("feature:");
     }

@@ -27,7 +27,10 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 
-/** Registers the commands of the {@link CommandCatalogue} in the scope {@code consort}, with {@code backup}, {@code help} and {@code status}. */
+/**
+ * Registers the commands of the {@link CommandCatalogue} in the scope {@code consort}, with {@code backup},
+ * {@code help} and {@code status}.
+ */
 @Component(service = GogoCommands.class, immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class GogoCommands {
 

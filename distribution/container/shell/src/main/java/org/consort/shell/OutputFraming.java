@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
-/** Sends bytes in frames, each with its type and length; see the launcher's client. Used only by the thread of a session. */
+/**
+ * Sends bytes in frames, each with its type and length; see the launcher's client. Used only by the thread of a
+ * session.
+ */
 final class OutputFraming extends OutputStream {
 
     static final int OUTPUT = 1;

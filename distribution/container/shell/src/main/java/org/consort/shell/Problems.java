@@ -281,7 +281,9 @@ public final class Problems {
         return String.join(", ", missing);
     }
 
-    /** Returns the message of the innermost cause that was thrown by Consort's code, else that of the innermost cause. */
+    /**
+     * Returns the message of the innermost cause that was thrown by Consort's code, else that of the innermost cause.
+     */
     static String reason(String stackTrace) {
         String ours = "";
         String last = "";

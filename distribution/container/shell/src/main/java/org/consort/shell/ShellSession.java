@@ -28,7 +28,10 @@ import org.consort.commands.Endpoint;
 import org.consort.commands.LocalEndpoint;
 import org.consort.commands.NodeServices;
 
-/** The session of a client of the socket: a single command, or a shell until {@code exit} or until the client closes the connection. */
+/**
+ * The session of a client of the socket: a single command, or a shell until {@code exit} or until the client closes the
+ * connection.
+ */
 final class ShellSession implements Runnable {
 
     /** For a single command, no questions are asked. */
@@ -101,7 +104,10 @@ final class ShellSession implements Runnable {
                 .write(ByteBuffer.allocate(4).putInt(code).array());
     }
 
-    /** The head has the method, the target, the timeout, and the length of the body, which is -1 if that comes in chunks. */
+    /**
+     * The head has the method, the target, the timeout, and the length of the body, which is -1 if that comes in
+     * chunks.
+     */
     private int respond(String[] head, DataInputStream in, OutputStream out, PrintStream console) throws IOException {
         Endpoint.Request request = new Endpoint.Request(head[0], head[1], Optional.of(Duration.parse(head[2])));
         int length = Integer.parseInt(head[3]);

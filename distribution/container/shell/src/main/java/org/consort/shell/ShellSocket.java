@@ -22,7 +22,10 @@ import org.consort.internal.Daemons;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs commands of anyone who has access to the container's {@code run} folder. It listens on a socket file there, not on a port. */
+/**
+ * Runs commands of anyone who has access to the container's {@code run} folder. It listens on a socket file there, not
+ * on a port.
+ */
 final class ShellSocket {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShellSocket.class);

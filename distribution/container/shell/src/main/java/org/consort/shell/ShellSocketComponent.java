@@ -16,7 +16,10 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 
-/** Opens the {@link ShellSocket} in Consort's own container. Other containers have their own shells, with their own access control. */
+/**
+ * Opens the {@link ShellSocket} in Consort's own container. Other containers have their own shells, with their own
+ * access control.
+ */
 @Component(
         service = {},
         immediate = true,
@@ -42,7 +45,10 @@ public final class ShellSocketComponent {
                 : new ShellSocket(Path.of(home), processor, node, () -> refreshIfStale(self, framework));
     }
 
-    /** If a command has updated a bundle that this one imports, the socket returns only after a refresh, which nobody could ask for now. */
+    /**
+     * If a command has updated a bundle that this one imports, the socket returns only after a refresh, which nobody
+     * could ask for now.
+     */
     private static void refreshIfStale(Bundle self, FrameworkWiring framework) {
         List<Bundle> updated = framework.getRemovalPendingBundles().stream()
                 .filter(bundle ->

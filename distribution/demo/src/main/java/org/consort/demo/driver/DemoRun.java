@@ -225,7 +225,10 @@ final class DemoRun implements AutoCloseable {
         }
     }
 
-    /** Once a member has installed a later view without the lost member, it has delivered everything that the lost member ever got into the log. */
+    /**
+     * Once a member has installed a later view without the lost member, it has delivered everything that the lost
+     * member ever got into the log.
+     */
     private void queryLog() {
         for (ObservedMember member : members.values()) {
             String question = member.isUp()

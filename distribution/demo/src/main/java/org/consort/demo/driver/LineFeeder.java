@@ -7,8 +7,9 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Gives each line to one member, and repeats that until the line is in the group's text. If the member dies, or does not
- * know the outcome, the line waits until the log shows whether it was ordered. If it was not, another member gets it.
+ * Gives each line to one member, and repeats that until the line is in the group's text. If the member dies, or does
+ * not know the outcome, the line waits until the log shows whether it was ordered. If it was not, another member gets
+ * it.
  */
 final class LineFeeder {
 
@@ -44,7 +45,10 @@ final class LineFeeder {
         Arrays.fill(owner, "");
     }
 
-    /** From now on, lines are given out up to this part of the text (0 to 1), ever more slowly towards its end, so that they do not run out. */
+    /**
+     * From now on, lines are given out up to this part of the text (0 to 1), ever more slowly towards its end, so that
+     * they do not run out.
+     */
     void feedUpTo(double part) {
         ceiling = part;
     }

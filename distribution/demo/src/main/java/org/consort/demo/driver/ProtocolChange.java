@@ -71,7 +71,10 @@ final class ProtocolChange {
         return pauses.stream().allMatch(pause -> pause.protocol().equals(protocol) && pause.count() >= count);
     }
 
-    /** A member's report of its last change: the protocol, how many changes it has counted, and the pause of the last one. */
+    /**
+     * A member's report of its last change: the protocol, how many changes it has counted, and the pause of the last
+     * one.
+     */
     private record Pause(String protocol, int count, long micros) {
         static Pause of(ObservedMember member) {
             String[] words = member.answers().get(0).split(" ");

@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The steps of the demo. A group forms; its oldest member is killed; a new one joins; the group changes its protocol, and
- * changes it back; one member is paused until the others exclude it, and rejoins. Meanwhile all members submit the lines of a
- * text.
+ * The steps of the demo. A group forms; its oldest member is killed; a new one joins; the group changes its protocol,
+ * and changes it back; one member is paused until the others exclude it, and rejoins. Meanwhile all members submit the
+ * lines of a text.
  */
 final class Scenario {
 
@@ -21,7 +21,10 @@ final class Scenario {
     /** For this long after a view, a fault may still affect deliveries. */
     private static final long AFTER_MICROS = 1_000_000;
 
-    /** About the time in which a line is ordered, so that some of the lines in flight are in the log then, and some are not. */
+    /**
+     * About the time in which a line is ordered, so that some of the lines in flight are in the log then, and some are
+     * not.
+     */
     private static final long HALFWAY_NANOS = 1_500_000;
 
     private final Options options;

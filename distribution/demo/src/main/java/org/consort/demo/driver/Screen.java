@@ -56,7 +56,10 @@ final class Screen {
         out.flush();
     }
 
-    /** Breaks a line into parts of at most this many columns. All parts but the first are indented. A longer word is not broken. */
+    /**
+     * Breaks a line into parts of at most this many columns. All parts but the first are indented. A longer word is not
+     * broken.
+     */
     static List<String> wrap(String line, int width, int indent) {
         List<String> parts = new ArrayList<>();
         String rest = line;

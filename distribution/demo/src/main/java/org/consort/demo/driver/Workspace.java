@@ -87,7 +87,10 @@ final class Workspace {
         return address.substring(address.lastIndexOf(':') + 1);
     }
 
-    /** Finds ports that are free now. They will probably be free a moment later; if one is not, the container reports it. */
+    /**
+     * Finds ports that are free now. They will probably be free a moment later; if one is not, the container reports
+     * it.
+     */
     private static List<String> freeAddresses(int count) throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();
         List<String> addresses = new ArrayList<>();

@@ -22,7 +22,8 @@ interface Example {
     String work(Group group, int member) throws Exception;
 
     /**
-     * Joins the group, and runs the example. The process stays a member until its standard input is closed, because the others may need its state.
+     * Joins the group, and runs the example. The process stays a member until its standard input is closed, because the
+     * others may need its state.
      *
      * @param arguments the number of this member, and the ports of all members
      */

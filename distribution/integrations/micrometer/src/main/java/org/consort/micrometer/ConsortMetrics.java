@@ -20,10 +20,11 @@ import org.consort.monitoring.MetricCatalogue;
 import org.consort.monitoring.StatisticsSample;
 
 /**
- * Publishes the metrics of a group, with the tag {@code group}. In Prometheus, they have the same names as those of a container. Thread-safe.
+ * Publishes the metrics of a group, with the tag {@code group}. In Prometheus, they have the same names as those of a
+ * container. Thread-safe.
  *
- * <p>A timer can't take existing buckets. So a histogram becomes a timer with its count and sum, and cumulative counters {@code NAME.buckets} with the
- * tag {@code le}, in seconds. A gauge that the group lacks is NaN.
+ * <p>A timer can't take existing buckets. So a histogram becomes a timer with its count and sum, and cumulative
+ * counters {@code NAME.buckets} with the tag {@code le}, in seconds. A gauge that the group lacks is NaN.
  */
 public final class ConsortMetrics implements MeterBinder, AutoCloseable {
 

@@ -16,10 +16,11 @@ import org.consort.objects.Codec;
 import org.consort.objects.DistributedMap;
 
 /**
- * Stores ShedLock's locks in the map {@code shedlock} of a group. Thread-safe. Calls block and fail as those of a {@link DistributedMap} do.
+ * Stores ShedLock's locks in the map {@code shedlock} of a group. Thread-safe. Calls block and fail as those of a
+ * {@link DistributedMap} do.
  *
- * <p>These locks end at a time of day, and outlive their holders. So the members' clocks must agree, and only a durable group keeps its locks when all
- * members restart.
+ * <p>These locks end at a time of day, and outlive their holders. So the members' clocks must agree, and only a durable
+ * group keeps its locks when all members restart.
  */
 public final class ConsortLockProvider implements ExtensibleLockProvider {
 

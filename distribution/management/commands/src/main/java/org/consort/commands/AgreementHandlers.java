@@ -17,7 +17,10 @@ import org.consort.equilibrium.MaxMap;
 import org.consort.equilibrium.Midpoint;
 import org.consort.internal.NameSuggestions;
 
-/** Equilibrium agreement: what members agree on without a log entry for each proposal. This node proposes on behalf of all its clients. */
+/**
+ * Equilibrium agreement: what members agree on without a log entry for each proposal. This node proposes on behalf of
+ * all its clients.
+ */
 final class AgreementHandlers {
 
     private static final String AGREEMENTS = "/v1/groups/{group}/agreements";

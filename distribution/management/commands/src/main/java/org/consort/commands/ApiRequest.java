@@ -20,7 +20,10 @@ import org.consort.feature.FeatureReader;
 import org.consort.internal.Role;
 import org.jspecify.annotations.Nullable;
 
-/** A request, as the handlers of routes see it. Its body has arrived, unless the route is an upload. Used by one thread at a time. */
+/**
+ * A request, as the handlers of routes see it. Its body has arrived, unless the route is an upload. Used by one thread
+ * at a time.
+ */
 public final class ApiRequest {
 
     private final Caller caller;
@@ -31,7 +34,10 @@ public final class ApiRequest {
     private final long deadlineNanos;
     private final Query query;
 
-    /** Kept, because the node may lose the group during the request. Looking it up again would then report that nothing was executed. */
+    /**
+     * Kept, because the node may lose the group during the request. Looking it up again would then report that nothing
+     * was executed.
+     */
     private @Nullable Group group;
 
     /** Checks the request. Throws a {@link Problem} if the caller may not use the route. */
@@ -90,7 +96,10 @@ public final class ApiRequest {
         return query;
     }
 
-    /** Refuses a request without a valid token, on the loopback too, since this needs more rights than everybody there has. */
+    /**
+     * Refuses a request without a valid token, on the loopback too, since this needs more rights than everybody there
+     * has.
+     */
     void requireToken(String why) {
         if (caller.isAuthenticated()) {
             requireRole(Role.OPERATE);
@@ -101,7 +110,10 @@ public final class ApiRequest {
         }
     }
 
-    /** Refuses a client whose token has too few rights. On the loopback, clients without a token have nearly all: see {@link #requireToken}. */
+    /**
+     * Refuses a client whose token has too few rights. On the loopback, clients without a token have nearly all: see
+     * {@link #requireToken}.
+     */
     void requireRole(Role role) {
         if (caller.isAuthenticated() && !caller.hasRole(role)) {
             throw Refusals.missingRole(role);
@@ -205,7 +217,10 @@ public final class ApiRequest {
         }
     }
 
-    /** The same result, or {@link Refusals#late} if it does not come as long as the request may take. No thread waits for it. */
+    /**
+     * The same result, or {@link Refusals#late} if it does not come as long as the request may take. No thread waits
+     * for it.
+     */
     public <T> CompletableFuture<T> inTime(CompletableFuture<T> future) {
         return caller.within(future, timeout()).exceptionally(failure -> {
             throw failure instanceof TimeoutException ? Refusals.late(this) : Problem.of(failure);

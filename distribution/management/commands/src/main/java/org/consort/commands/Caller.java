@@ -34,6 +34,8 @@ public interface Caller {
     /** How long the request may take. */
     Duration timeout();
 
-    /** A copy of a future, which fails with a {@link TimeoutException} after this time, or just before the server stops. */
+    /**
+     * A copy of a future, which fails with a {@link TimeoutException} after this time, or just before the server stops.
+     */
     <T> CompletableFuture<T> within(CompletableFuture<T> future, Duration time);
 }

@@ -25,8 +25,8 @@ import org.consort.internal.Role;
 import org.consort.monitoring.Inventory;
 
 /**
- * The database as one client may use it. Each method checks every table and lock that its request names, and throws a {@link Problem} if the client
- * may not use one of them. Handlers have no other way to the database.
+ * The database as one client may use it. Each method checks every table and lock that its request names, and throws a
+ * {@link Problem} if the client may not use one of them. Handlers have no other way to the database.
  */
 final class ClientDatabase {
 
@@ -147,7 +147,10 @@ final class ClientDatabase {
         }
     }
 
-    /** A handle is no secret. It can even be guessed before its lock exists, so an unknown one must not reach the database. */
+    /**
+     * A handle is no secret. It can even be guessed before its lock exists, so an unknown one must not reach the
+     * database.
+     */
     private void checkLock(LockHandle handle) throws InterruptedException {
         LockInfo lock = Outcomes.done(request, database::locks).value().stream()
                 .filter(info -> info.lock() == handle.lock())
@@ -158,7 +161,10 @@ final class ClientDatabase {
         lock.scopes().forEach(scope -> writable(scope.table()));
     }
 
-    /** A write to the tables of the distributed objects, or a lock on them, can give a group two leaders, or the same ID twice. */
+    /**
+     * A write to the tables of the distributed objects, or a lock on them, can give a group two leaders, or the same ID
+     * twice.
+     */
     private String writable(String table) {
         whySecret(table).ifPresent(request::requireToken);
         if (table.startsWith("objects.") || table.equals("map.shedlock")) {
@@ -168,8 +174,8 @@ final class ClientDatabase {
     }
 
     /**
-     * The scheduler's rows contain commands that members will run, and their environment variables. The etcd front end has users of its own, whose
-     * permissions this API would bypass.
+     * The scheduler's rows contain commands that members will run, and their environment variables. The etcd front end
+     * has users of its own, whose permissions this API would bypass.
      */
     private Optional<String> whySecret(String table) {
         if (table.startsWith("scheduler.")) {

@@ -10,7 +10,10 @@ import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.Scheduler;
 
-/** The scheduler as one client may use it. Throws a {@link Problem} if the client may not. Handlers have no other way to the scheduler. */
+/**
+ * The scheduler as one client may use it. Throws a {@link Problem} if the client may not. Handlers have no other way to
+ * the scheduler.
+ */
 final class ClientScheduler implements Scheduler {
 
     /** Why jobs, and everything that they consist of, require a token. */

@@ -46,10 +46,11 @@ public final class Command {
     /**
      * Describes a command that prints a receipt.
      *
-     * @param usage the name in lower case, the operands in upper case, and the options. Brackets mean optional, and {@code ...} repeatable. A
-     *     {@code DURATION} becomes milliseconds, a {@code SIZE} bytes, and {@code KEY=VALUE} a map
-     * @param request method and path, with {@code ~} for the group's path. Operands and options in braces are replaced, flags by nothing.
-     *     A query parameter is left out if its value was not given
+     * @param usage the name in lower case, the operands in upper case, and the options. Brackets mean optional, and
+     *     {@code ...} repeatable. A {@code DURATION} becomes milliseconds, a {@code SIZE} bytes, and {@code KEY=VALUE}
+     *     a map
+     * @param request method and path, with {@code ~} for the group's path. Operands and options in braces are replaced,
+     *     flags by nothing. A query parameter is left out if its value was not given
      */
     Command(String usage, String summary, String request) {
         this.usage = usage;
@@ -63,7 +64,10 @@ public final class Command {
         return this;
     }
 
-    /** Sets the body: an operand, or JSON in single quotes whose strings are operands and options. {@code #} marks numbers. */
+    /**
+     * Sets the body: an operand, or JSON in single quotes whose strings are operands and options. {@code #} marks
+     * numbers.
+     */
     Command sends(String template) {
         body = template.replace('\'', '"');
         return this;
@@ -144,7 +148,10 @@ public final class Command {
         return Stream.of(usage.split(" ")).allMatch(part -> !part.startsWith("--") || CommandLine.hasFlag(words, part));
     }
 
-    /** Returns the values of operands and options by name. If there are too few words, the last optional operands are left out. */
+    /**
+     * Returns the values of operands and options by name. If there are too few words, the last optional operands are
+     * left out.
+     */
     Map<String, Object> bind(CommandLine line) {
         Map<String, Object> values = new HashMap<>();
         String head = usage.split(" \\[?--", -1)[0];

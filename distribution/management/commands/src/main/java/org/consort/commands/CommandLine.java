@@ -21,8 +21,8 @@ import org.apache.commons.cli.UnrecognizedOptionException;
 import org.consort.internal.NameSuggestions;
 
 /**
- * A parsed command line. After {@code --} there are no options. Invalid input causes an {@link IllegalArgumentException} with a message for the
- * user.
+ * A parsed command line. After {@code --} there are no options. Invalid input causes an
+ * {@link IllegalArgumentException} with a message for the user.
  */
 public final class CommandLine {
 
@@ -33,7 +33,10 @@ public final class CommandLine {
     private static final Map<String, Long> BYTES =
             Map.of("B", 1L, "KiB", 1L << 10, "MiB", 1L << 20, "GiB", 1L << 30, "TiB", 1L << 40);
 
-    /** Keeps Commons CLI from taking {@code -1} or {@code -l} for a short option. No argument can contain this character. */
+    /**
+     * Keeps Commons CLI from taking {@code -1} or {@code -l} for a short option. No argument can contain this
+     * character.
+     */
     private static final String ESCAPE = "\0";
 
     private final org.apache.commons.cli.CommandLine parsed;
@@ -122,7 +125,10 @@ public final class CommandLine {
         return value(option).map(text -> Duration.ofMillis(millis(option, text)));
     }
 
-    /** How long to wait for a node to start. Only this {@code --wait} also takes a bare number, as seconds, because start scripts pass one. */
+    /**
+     * How long to wait for a node to start. Only this {@code --wait} also takes a bare number, as seconds, because
+     * start scripts pass one.
+     */
     public Duration startupWait(int defaultSeconds) {
         String text = value("--wait").orElse(defaultSeconds + "s");
         return Duration.ofMillis(millis("--wait", text.matches("\\d+") ? text + "s" : text));

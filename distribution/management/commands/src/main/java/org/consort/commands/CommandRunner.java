@@ -61,7 +61,10 @@ public final class CommandRunner {
         }
     }
 
-    /** Whether the words after a verb ask for help. After the name of a program to run, {@code -h} is an argument of that program. */
+    /**
+     * Whether the words after a verb ask for help. After the name of a program to run, {@code -h} is an argument of
+     * that program.
+     */
     public static boolean wantsHelp(String verb, List<String> words, String moreOptions) {
         if (!CommandLine.hasFlag(words, "-h")
                 || CommandLine.hasFlag(words, "--help")

@@ -14,8 +14,8 @@ import org.consort.feature.FeatureError;
 import org.consort.spi.feature.DeploymentProgress;
 
 /**
- * Installs, updates and removes features. A request keeps its thread and its jars until the deployment has ended. So only operators get
- * that far, and only one for each group.
+ * Installs, updates and removes features. A request keeps its thread and its jars until the deployment has ended. So
+ * only operators get that far, and only one for each group.
  */
 final class DeploymentHandlers {
 

@@ -49,7 +49,10 @@ public interface Endpoint {
             this(method, target, Optional.empty(), Optional.empty(), timeout);
         }
 
-        /** Whether the response may take any time, since lines of progress precede the result, or since it is an archive. */
+        /**
+         * Whether the response may take any time, since lines of progress precede the result, or since it is an
+         * archive.
+         */
         public boolean isStreamed() {
             return target.contains("?progress=true") || target.matches("[^?]*/jobs/[^/]+/archives/.*");
         }
@@ -70,7 +73,10 @@ public interface Endpoint {
         }
     }
 
-    /** Whether this process is the node. It then reads a feature's files itself, and its standard input is not the user's. */
+    /**
+     * Whether this process is the node. It then reads a feature's files itself, and its standard input is not the
+     * user's.
+     */
     default boolean isInContainer() {
         return false;
     }

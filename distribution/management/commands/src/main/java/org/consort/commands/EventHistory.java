@@ -16,8 +16,9 @@ import org.consort.View;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last events of a group since this node joined it: views, changes of the stack, suspicions, and this node's state, each with the time of this
- * node's clock. It has no messages, so it costs a busy group nothing. Written on the group's callback thread, read on any.
+ * The last events of a group since this node joined it: views, changes of the stack, suspicions, and this node's state,
+ * each with the time of this node's clock. It has no messages, so it costs a busy group nothing. Written on the group's
+ * callback thread, read on any.
  */
 public final class EventHistory implements GroupListener {
 

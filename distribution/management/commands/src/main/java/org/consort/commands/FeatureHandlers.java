@@ -11,7 +11,10 @@ import org.consort.feature.FeatureSet;
 import org.consort.feature.Features;
 import org.consort.internal.Role;
 
-/** Shows the features of a group, and their deployments, from this node's replica. {@link DeploymentHandlers} changes them. */
+/**
+ * Shows the features of a group, and their deployments, from this node's replica. {@link DeploymentHandlers} changes
+ * them.
+ */
 final class FeatureHandlers {
 
     static final String FEATURES = "/v1/groups/{group}/features";

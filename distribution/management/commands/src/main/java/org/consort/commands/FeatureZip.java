@@ -27,8 +27,8 @@ import org.consort.feature.BundleArtifact;
 import org.consort.feature.FeatureDefinition;
 
 /**
- * Packs a feature for a node that can't read this machine's disk: the document, and the jars that are found here. The node looks for the
- * other jars in its own repositories, and checks everything.
+ * Packs a feature for a node that can't read this machine's disk: the document, and the jars that are found here. The
+ * node looks for the other jars in its own repositories, and checks everything.
  */
 public final class FeatureZip {
 
@@ -69,7 +69,10 @@ public final class FeatureZip {
         return uri.toString().endsWith("/") ? uri : URI.create(uri + "/");
     }
 
-    /** Returns the body of the request. A ZIP file is sent as it is. So is invalid JSON, because the node explains the error better. */
+    /**
+     * Returns the body of the request. A ZIP file is sent as it is. So is invalid JSON, because the node explains the
+     * error better.
+     */
     byte[] bytes() throws IOException {
         byte[] document = read(file);
         List<?> bundles = bundles(document);

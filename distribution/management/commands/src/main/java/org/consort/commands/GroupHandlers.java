@@ -195,7 +195,10 @@ final class GroupHandlers {
         }
     }
 
-    /** The stack that a client asks for. What it does not change is left open, so that it can't undo an operator's concurrent change. */
+    /**
+     * The stack that a client asks for. What it does not change is left open, so that it can't undo an operator's
+     * concurrent change.
+     */
     private static ProtocolStack wantedStack(ApiRequest request) {
         JsonFields fields = request.fields();
         ProtocolStack present = request.group().stack();

@@ -24,7 +24,10 @@ import java.util.stream.Stream;
 import org.consort.internal.FileTrees;
 import org.consort.internal.Tar;
 
-/** The client's side of {@code job submit --input} and {@code job fetch}. Both stream, so they need neither memory nor space for an archive. */
+/**
+ * The client's side of {@code job submit --input} and {@code job fetch}. Both stream, so they need neither memory nor
+ * space for an archive.
+ */
 final class JobTransfers {
 
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -10,7 +10,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.consort.internal.NameSuggestions;
 
-/** Reads the fields of a JSON object with their types. If one is invalid, throws a {@link Problem} that names the field. */
+/**
+ * Reads the fields of a JSON object with their types. If one is invalid, throws a {@link Problem} that names the field.
+ */
 final class JsonFields {
 
     private final String where;

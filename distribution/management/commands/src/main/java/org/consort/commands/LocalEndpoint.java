@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls the routes within the container, with all rights. Only for users of its shell or its admin socket, who control the process anyway.
+ * Calls the routes within the container, with all rights. Only for users of its shell or its admin socket, who control
+ * the process anyway.
  *
  * @param node the services of this node
  * @param isDisconnected whether the user has gone

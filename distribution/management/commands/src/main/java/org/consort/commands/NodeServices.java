@@ -40,7 +40,10 @@ public final class NodeServices {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     private volatile @Nullable ConfigurationAdmin configurations;
 
-    /** Adds a group, and begins to record its history. That has no messages, so it costs nothing while the group is stable. */
+    /**
+     * Adds a group, and begins to record its history. That has no messages, so it costs nothing while the group is
+     * stable.
+     */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void addGroup(Group group) {
         EventHistory history = new EventHistory(group);

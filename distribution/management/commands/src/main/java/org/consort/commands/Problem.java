@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A request has failed: this becomes a problem response (RFC 9457). Its detail says what happened, why, and what to do. */
+/**
+ * A request has failed: this becomes a problem response (RFC 9457). Its detail says what happened, why, and what to do.
+ */
 public final class Problem extends RuntimeException {
 
     public static final int BAD_REQUEST = 400;

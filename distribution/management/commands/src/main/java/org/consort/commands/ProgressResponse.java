@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The response to a request that takes long. With {@code progress=true}, it has a JSON object on each line, and the last one is the result. */
+/**
+ * The response to a request that takes long. With {@code progress=true}, it has a JSON object on each line, and the
+ * last one is the result.
+ */
 final class ProgressResponse {
 
     /** The work of the request. */

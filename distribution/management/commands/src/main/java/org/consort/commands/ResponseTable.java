@@ -8,8 +8,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Prints a response. A table is described by its columns: {@code name}, {@code name=path.in.response} or {@code name=one|other}. Before them,
- * with a colon, is the field that has the rows. {@code = field} prints a text with its lines. Semicolons separate tables.
+ * Prints a response. A table is described by its columns: {@code name}, {@code name=path.in.response} or
+ * {@code name=one|other}. Before them, with a colon, is the field that has the rows. {@code = field} prints a text with
+ * its lines. Semicolons separate tables.
  */
 final class ResponseTable {
 

@@ -34,9 +34,15 @@ public record Route(
         LOCAL,
         /** The handler waits for the group. */
         GROUP,
-        /** The same, but operators need it most when other requests wait for a group that does not answer. There is always room for some. */
+        /**
+         * The same, but operators need it most when other requests wait for a group that does not answer. There is
+         * always room for some.
+         */
         OPERATOR,
-        /** The handler reads or writes a large body itself, after it has checked the client, and limits the number of its requests. */
+        /**
+         * The handler reads or writes a large body itself, after it has checked the client, and limits the number of
+         * its requests.
+         */
         UPLOAD
     }
 

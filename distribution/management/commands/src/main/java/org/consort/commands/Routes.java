@@ -7,7 +7,10 @@ import java.util.stream.Stream;
 import org.consort.internal.NameSuggestions;
 import org.consort.internal.Role;
 
-/** All operations of the HTTP API. To add another model, add its handlers here, and its operations to {@code docs/openapi.yaml}. */
+/**
+ * All operations of the HTTP API. To add another model, add its handlers here, and its operations to
+ * {@code docs/openapi.yaml}.
+ */
 public final class Routes {
 
     /**

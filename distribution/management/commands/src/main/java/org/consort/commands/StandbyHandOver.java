@@ -23,8 +23,9 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 
 /**
- * Before this node stops, has the standby candidates that use it give up their services. They learn of it from the row {@code stopping/NODE}, which
- * they read in the same transaction as their lease. So none can start a daemon unnoticed. See ADR 64, and the launcher's {@code HandOverPhase}. Thread-safe.
+ * Before this node stops, has the standby candidates that use it give up their services. They learn of it from the row
+ * {@code stopping/NODE}, which they read in the same transaction as their lease. So none can start a daemon unnoticed.
+ * See ADR 64, and the launcher's {@code HandOverPhase}. Thread-safe.
  */
 @Component(
         service = Function.class,
@@ -63,7 +64,10 @@ public final class StandbyHandOver implements Function<Duration, Optional<String
         drains.remove(group);
     }
 
-    /** Begins or continues the hand-over, which may take this long in all. Returns what it still waits for. One thread at a time. */
+    /**
+     * Begins or continues the hand-over, which may take this long in all. Returns what it still waits for. One thread
+     * at a time.
+     */
     @Override
     public Optional<String> apply(Duration limit) {
         List<String> held = drains.values().stream()

@@ -13,7 +13,10 @@ import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.Row;
 
-/** Lists and moves standby services. Their candidates need no routes of their own: they use transactions on the rows that ADR 64 describes. */
+/**
+ * Lists and moves standby services. Their candidates need no routes of their own: they use transactions on the rows
+ * that ADR 64 describes.
+ */
 final class StandbyHandlers {
 
     private static final String STANDBY = "/v1/groups/{group}/standby";

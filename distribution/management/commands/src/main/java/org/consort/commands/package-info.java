@@ -1,9 +1,10 @@
 /**
  * The management operations of a node. This package is exported only for Consort's own bundles.
  *
- * <p>A {@link org.consort.commands.Route} has the only implementation of an operation. Its handler runs on the caller's thread, and waits for
- * the group there. A {@link org.consort.commands.Command} describes how words become a request to a route. The shell and the command line both
- * use the {@link org.consort.commands.CommandRunner}, with different {@link org.consort.commands.Endpoint}s.
+ * <p>A {@link org.consort.commands.Route} has the only implementation of an operation. Its handler runs on the caller's
+ * thread, and waits for the group there. A {@link org.consort.commands.Command} describes how words become a request to
+ * a route. The shell and the command line both use the {@link org.consort.commands.CommandRunner}, with different
+ * {@link org.consort.commands.Endpoint}s.
  */
 @Export
 @Version("0.1.0")

@@ -13,7 +13,10 @@ final class Pages extends HttpServlet {
 
     private static final long serialVersionUID = 1L;
 
-    /** Allows no external and no inline content, so that the name of a member or a message can do no harm even if it became markup. */
+    /**
+     * Allows no external and no inline content, so that the name of a member or a message can do no harm even if it
+     * became markup.
+     */
     private static final String POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"
                     + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'";

@@ -9,8 +9,8 @@ import org.eclipse.jetty.util.IO;
 import org.eclipse.jetty.util.component.LifeCycle;
 
 /**
- * Closes the sockets that Jetty accepts while it stops. Jetty passes them to a selector that no longer runs, so their clients would wait forever.
- * Thread-safe.
+ * Closes the sockets that Jetty accepts while it stops. Jetty passes them to a selector that no longer runs, so their
+ * clients would wait forever. Thread-safe.
  */
 final class AcceptedSockets implements SelectorManager.AcceptListener, LifeCycle.Listener {
 
@@ -34,9 +34,10 @@ final class AcceptedSockets implements SelectorManager.AcceptListener, LifeCycle
     }
 
     /**
-     * Lets the acceptor hand over its last socket. Jetty would interrupt it, and the JDK loses a socket that an interrupted thread has just accepted:
-     * {@code accept} throws, and nobody has the descriptor. Also, if the connector starts again at once, an acceptor that is still running closes the new
-     * port. The wait often takes its full time, because Jetty joins a pooled thread, which does not end.
+     * Lets the acceptor hand over its last socket. Jetty would interrupt it, and the JDK loses a socket that an
+     * interrupted thread has just accepted: {@code accept} throws, and nobody has the descriptor. Also, if the
+     * connector starts again at once, an acceptor that is still running closes the new port. The wait often takes its
+     * full time, because Jetty joins a pooled thread, which does not end.
      */
     private static void stopAcceptor(ServerConnector connector) {
         connector.close();

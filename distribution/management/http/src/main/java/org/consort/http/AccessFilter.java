@@ -24,10 +24,11 @@ import org.osgi.service.servlet.context.ServletContextHelper;
 import org.osgi.service.servlet.whiteboard.Preprocessor;
 
 /**
- * Checks each request before any servlet of the server sees it. A web page that is open in a browser on this machine must not reach the groups. So
- * the filter refuses requests that come from pages of other servers (cross-site request forgery) and, where no credentials are required, requests to
- * a host name that is not this server's (DNS rebinding). Other servers can't show this server's pages in frames, which could hide what the user
- * clicks on (clickjacking). ADR 35 says who needs a token.
+ * Checks each request before any servlet of the server sees it. A web page that is open in a browser on this machine
+ * must not reach the groups. So the filter refuses requests that come from pages of other servers (cross-site request
+ * forgery) and, where no credentials are required, requests to a host name that is not this server's (DNS rebinding).
+ * Other servers can't show this server's pages in frames, which could hide what the user clicks on (clickjacking). ADR
+ * 35 says who needs a token.
  */
 final class AccessFilter implements Preprocessor {
 

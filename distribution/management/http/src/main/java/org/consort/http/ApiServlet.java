@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers requests. A request has a thread only while a handler works on it or waits for its group: see {@link Exchange}. The number of these is limited, so
- * that a slow group does not use up the memory.
+ * Answers requests. A request has a thread only while a handler works on it or waits for its group: see
+ * {@link Exchange}. The number of these is limited, so that a slow group does not use up the memory.
  */
 final class ApiServlet extends HttpServlet {
 

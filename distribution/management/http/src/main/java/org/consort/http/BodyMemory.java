@@ -3,7 +3,10 @@ package org.consort.http;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** The memory that one body takes from a pool. A small body takes none, so it is never refused; the number of connections limits those. Thread-safe. */
+/**
+ * The memory that one body takes from a pool. A small body takes none, so it is never refused; the number of
+ * connections limits those. Thread-safe.
+ */
 final class BodyMemory {
 
     static final int FREE_BYTES = 32 << 10;

@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.consort.commands.Problem;
 
-/** Reads the body of a request as it arrives. No thread waits for it, and memory is allocated only for bytes that have arrived. */
+/**
+ * Reads the body of a request as it arrives. No thread waits for it, and memory is allocated only for bytes that have
+ * arrived.
+ */
 final class BodyReader implements ReadListener {
 
     private static final int PIECE_BYTES = 8 << 10;
@@ -34,8 +37,9 @@ final class BodyReader implements ReadListener {
     }
 
     /**
-     * Lets the response announce that the connection closes, unless {@link #read} gets the whole body first. The server closes a connection whose
-     * body is unread. Without the announcement, the client would send its next request on that connection, and get no answer.
+     * Lets the response announce that the connection closes, unless {@link #read} gets the whole body first. The server
+     * closes a connection whose body is unread. Without the announcement, the client would send its next request on
+     * that connection, and get no answer.
      */
     static void closeUnlessRead(HttpServletRequest request, HttpServletResponse response) {
         if (hasBody(request)) {

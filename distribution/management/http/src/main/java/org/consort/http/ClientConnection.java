@@ -14,9 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The TCP connection on which a request came. The server does not read from it while it processes the request, so it does not notice if the client disconnects.
- * On Linux, the kernel's table of connections shows that, and whose process a client on this machine is. Elsewhere, a client counts as connected, and as
- * somebody else's.
+ * The TCP connection on which a request came. The server does not read from it while it processes the request, so it
+ * does not notice if the client disconnects. On Linux, the kernel's table of connections shows that, and whose process
+ * a client on this machine is. Elsewhere, a client counts as connected, and as somebody else's.
  */
 record ClientConnection(InetSocketAddress server, InetSocketAddress client) {
 
@@ -48,7 +48,10 @@ record ClientConnection(InetSocketAddress server, InetSocketAddress client) {
         }
     }
 
-    /** Whether the client is on this machine and runs as the user of this process, or as root. They can read its tokens anyway. Call it seldom. */
+    /**
+     * Whether the client is on this machine and runs as the user of this process, or as root. They can read its tokens
+     * anyway. Call it seldom.
+     */
     boolean isOwn() {
         try {
             String self = String.valueOf(Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
@@ -82,7 +85,9 @@ record ClientConnection(InetSocketAddress server, InetSocketAddress client) {
         return Optional.empty();
     }
 
-    /** An address as the kernel writes it: in words of the machine's order. One of IPv4 is also written as one of IPv6. */
+    /**
+     * An address as the kernel writes it: in words of the machine's order. One of IPv4 is also written as one of IPv6.
+     */
     private static List<String> written(InetSocketAddress address) {
         ByteBuffer bytes = ByteBuffer.wrap(address.getAddress().getAddress()).order(ByteOrder.nativeOrder());
         StringBuilder text = new StringBuilder();

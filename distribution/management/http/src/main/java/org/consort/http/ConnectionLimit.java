@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the connections of the server, so that clients can't use up the file descriptors that groups need. At the limit, idle connections are closed to
- * make room. So are the oldest of those that have never passed the access check: anybody could keep them busy, and so lock out health probes.
+ * Limits the connections of the server, so that clients can't use up the file descriptors that groups need. At the
+ * limit, idle connections are closed to make room. So are the oldest of those that have never passed the access check:
+ * anybody could keep them busy, and so lock out health probes.
  */
 final class ConnectionLimit {
 

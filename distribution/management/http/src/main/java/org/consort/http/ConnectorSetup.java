@@ -8,11 +8,11 @@ import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.component.LifeCycle;
 
 /**
- * Adds to Jetty's connector the {@link ConnectionLimit}, {@link AcceptedSockets}, the {@link LockingConnectionFactory}, and the
- * {@link HttpListener}, which answers 503 while the server starts or stops.
+ * Adds to Jetty's connector the {@link ConnectionLimit}, {@link AcceptedSockets}, the {@link LockingConnectionFactory},
+ * and the {@link HttpListener}, which answers 503 while the server starts or stops.
  *
- * <p>Felix HTTP has no settings for these, and exposes Jetty's server only to connector factories. So this factory takes the existing connector from the
- * server, and returns it with the additions.
+ * <p>Felix HTTP has no settings for these, and exposes Jetty's server only to connector factories. So this factory
+ * takes the existing connector from the server, and returns it with the additions.
  */
 final class ConnectorSetup implements ConnectorFactory {
 

@@ -27,8 +27,8 @@ import org.consort.control.HistoryHead;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last events of a group, shared by all readers. Its size is bounded, so a slow reader can miss events. Written on the group's callback thread,
- * read on the threads of requests.
+ * The last events of a group, shared by all readers. Its size is bounded, so a slow reader can miss events. Written on
+ * the group's callback thread, read on the threads of requests.
  */
 final class EventBuffer implements GroupListener {
 
@@ -216,7 +216,10 @@ final class EventBuffer implements GroupListener {
         return Map.of("group", GroupJson.group(group));
     }
 
-    /** The position at which a reader continues that has seen all events up to this receipt. Empty if later events are no longer in the buffer. */
+    /**
+     * The position at which a reader continues that has seen all events up to this receipt. Empty if later events are
+     * no longer in the buffer.
+     */
     Optional<Long> positionAfter(Receipt seen) {
         lock.lock();
         try {

@@ -15,8 +15,8 @@ import org.consort.View;
 import org.consort.commands.ApiRequest;
 
 /**
- * Fills a group's event buffer while it has readers, and for some minutes longer, so that a reader that reconnects misses nothing. Without readers,
- * it does not listen to the group, since listening costs a copy of each message.
+ * Fills a group's event buffer while it has readers, and for some minutes longer, so that a reader that reconnects
+ * misses nothing. Without readers, it does not listen to the group, since listening costs a copy of each message.
  */
 final class EventCollector implements GroupListener {
 
@@ -57,8 +57,8 @@ final class EventCollector implements GroupListener {
     }
 
     /**
-     * Registers a reader. Waits until it is known from where on the buffer is complete. A blocked group can't say that, and a reader that continues nowhere does
-     * not wait long for it.
+     * Registers a reader. Waits until it is known from where on the buffer is complete. A blocked group can't say that,
+     * and a reader that continues nowhere does not wait long for it.
      */
     void open(ApiRequest request, boolean continues) throws InterruptedException {
         CompletableFuture<Boolean> known;
@@ -72,7 +72,10 @@ final class EventCollector implements GroupListener {
         request.await(known, continues ? request.timeout() : BEGINS);
     }
 
-    /** Starts to fill the event buffer if necessary, and asks the group from where on it is complete until that is known. */
+    /**
+     * Starts to fill the event buffer if necessary, and asks the group from where on it is complete until that is
+     * known.
+     */
     private CompletableFuture<Boolean> startListening() {
         if (listening.isEmpty()) {
             events = new EventBuffer(group);

@@ -13,8 +13,9 @@ import org.consort.Receipt;
 import org.consort.commands.Json;
 
 /**
- * One client's stream of events: a line of JSON for each or, if the client asks for them, Server-Sent Events. It has no queue. Where events are missing, since
- * this node was not in the group or the client is too slow for the event buffer, the stream says so.
+ * One client's stream of events: a line of JSON for each or, if the client asks for them, Server-Sent Events. It has no
+ * queue. Where events are missing, since this node was not in the group or the client is too slow for the event buffer,
+ * the stream says so.
  */
 final class EventStream {
 

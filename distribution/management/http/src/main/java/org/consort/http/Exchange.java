@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A request and its response. It uses no thread while the client is slow, or while the response is not known yet. The memory for the bodies of all exchanges
- * is limited. So clients that are slow or have gone do not keep others out.
+ * A request and its response. It uses no thread while the client is slow, or while the response is not known yet. The
+ * memory for the bodies of all exchanges is limited. So clients that are slow or have gone do not keep others out.
  */
 final class Exchange {
 
@@ -70,8 +70,7 @@ final class Exchange {
     /** Sends a response, at once or when it becomes known. */
     void send(ApiResponse answer) {
         if (answer.content() instanceof PendingBody pending) {
-            pending.response()
-                    .whenComplete((known, failure) -> async.start(() -> sendKnown(pending, known, failure)));
+            pending.response().whenComplete((known, failure) -> async.start(() -> sendKnown(pending, known, failure)));
             giveUpIfClosed(pending);
             return;
         }

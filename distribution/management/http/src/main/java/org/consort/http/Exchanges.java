@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.consort.spi.MemoryShare;
 
-/** All requests that the server is processing. Limits the memory for their bodies, and lets them end before the server stops. Thread-safe. */
+/**
+ * All requests that the server is processing. Limits the memory for their bodies, and lets them end before the server
+ * stops. Thread-safe.
+ */
 final class Exchanges {
 
     private static final long FLUSH_MILLIS = 500;
@@ -55,7 +58,9 @@ final class Exchanges {
         return stopping;
     }
 
-    /** A copy of a future, which fails with a {@link TimeoutException} after this time, or just before the server stops. */
+    /**
+     * A copy of a future, which fails with a {@link TimeoutException} after this time, or just before the server stops.
+     */
     <T> CompletableFuture<T> within(CompletableFuture<T> future, Duration time) {
         CompletableFuture<T> wait = future.copy().orTimeout(time.toNanos(), TimeUnit.NANOSECONDS);
         waits.add(wait);
@@ -67,8 +72,9 @@ final class Exchanges {
     }
 
     /**
-     * Accepts no more requests, and waits until all have ended. Those that still wait for their group then time out, because many clients and proxies
-     * repeat a request whose connection closes without a response. Returns false if some requests are left.
+     * Accepts no more requests, and waits until all have ended. Those that still wait for their group then time out,
+     * because many clients and proxies repeat a request whose connection closes without a response. Returns false if
+     * some requests are left.
      */
     boolean stop(long timeoutMillis) {
         stopping = true;

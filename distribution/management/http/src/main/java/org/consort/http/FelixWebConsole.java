@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the Apache Felix Web Console on this server while {@code webconsole = true} is configured. Installs and starts the bundles of the
- * distribution's folder {@code webconsole/}, and uninstalls them afterwards. Otherwise none of them is installed.
+ * Runs the Apache Felix Web Console on this server while {@code webconsole = true} is configured. Installs and starts
+ * the bundles of the distribution's folder {@code webconsole/}, and uninstalls them afterwards. Otherwise none of them
+ * is installed.
  */
 @Component(
         service = FelixWebConsole.class,

@@ -15,8 +15,9 @@ import org.consort.View;
 import org.consort.commands.GroupJson;
 
 /**
- * Samples the state of a group once a second while it has watchers, who all share the sample. It has counters and no messages, so the load of the
- * group makes no difference to a browser. There is no thread for it: the first watcher that waits for a sample that is due takes it. Thread-safe.
+ * Samples the state of a group once a second while it has watchers, who all share the sample. It has counters and no
+ * messages, so the load of the group makes no difference to a browser. There is no thread for it: the first watcher
+ * that waits for a sample that is due takes it. Thread-safe.
  */
 final class GroupPulse {
 

@@ -30,8 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has Felix HTTP listen at an address. Felix HTTP opens its port when it gets a configuration ({@code org.apache.felix.http.require.config} is set in
- * {@code container.properties}), and closes it when that is deleted.
+ * Has Felix HTTP listen at an address. Felix HTTP opens its port when it gets a configuration
+ * ({@code org.apache.felix.http.require.config} is set in {@code container.properties}), and closes it when that is
+ * deleted.
  */
 final class HttpListener implements HttpConfiguration.Customizer {
 
@@ -47,7 +48,10 @@ final class HttpListener implements HttpConfiguration.Customizer {
     /** Threads for operators, who need the server most when all others are busy. */
     static final int RESERVED_THREADS = 8;
 
-    /** Threads in addition to these and those for requests and streams: for connections, and for requests that are answered at once. */
+    /**
+     * Threads in addition to these and those for requests and streams: for connections, and for requests that are
+     * answered at once.
+     */
     private static final int MORE_THREADS = 16;
 
     private final BundleContext bundles;
@@ -78,8 +82,9 @@ final class HttpListener implements HttpConfiguration.Customizer {
     }
 
     /**
-     * Felix HTTP is starting, in the thread of Config Admin, and has yet to find its servlets. It has opened a port before anything could keep it from
-     * answering with status 404. So that was a spare port, and the stopped connector gets the real address only now.
+     * Felix HTTP is starting, in the thread of Config Admin, and has yet to find its servlets. It has opened a port
+     * before anything could keep it from answering with status 404. So that was a spare port, and the stopped connector
+     * gets the real address only now.
      */
     void starting(ServerConnector stopped) {
         stopped.setHost(settings.host());
@@ -97,7 +102,9 @@ final class HttpListener implements HttpConfiguration.Customizer {
         return called.thenRun(marker::unregister);
     }
 
-    /** Refuses requests while Felix HTTP starts or stops. Its port is open then, and it would answer with status 404. */
+    /**
+     * Refuses requests while Felix HTTP starts or stops. Its port is open then, and it would answer with status 404.
+     */
     @Override
     public Request customize(Request request, HttpFields.Mutable responseHeaders) {
         if (closing || !started.isDone()) {

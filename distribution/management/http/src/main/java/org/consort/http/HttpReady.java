@@ -9,7 +9,10 @@ import org.osgi.service.servlet.runtime.HttpServiceRuntime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A component that is active while the server listens. Until then it counts as missing, so that {@code consort start} waits for it. */
+/**
+ * A component that is active while the server listens. Until then it counts as missing, so that {@code consort start}
+ * waits for it.
+ */
 @Component(
         service = HttpReady.class,
         immediate = true,

@@ -54,8 +54,8 @@ record HttpSettings(
     /**
      * Parses a configuration.
      *
-     * @throws IllegalArgumentException for an unknown or invalid setting, or if other machines could use the groups without
-     *     credentials
+     * @throws IllegalArgumentException for an unknown or invalid setting, or if other machines could use the groups
+     *     without credentials
      */
     static HttpSettings of(Map<String, Object> configuration) {
         Map<String, String> own = new TreeMap<>();

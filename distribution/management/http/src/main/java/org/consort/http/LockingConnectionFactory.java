@@ -11,8 +11,9 @@ import org.eclipse.jetty.server.internal.HttpConnection;
 /**
  * Creates HTTP connections that only one thread reads at a time. This works around a race in Jetty 12.0.32.
  *
- * <p>Jetty answers an invalid or incomplete header on a second thread, and then resumes reading. The first thread may not have released the connection's
- * buffer yet, so both use and release it. The buffer comes from a pool, and may belong to another client by then.
+ * <p>Jetty answers an invalid or incomplete header on a second thread, and then resumes reading. The first thread may
+ * not have released the connection's buffer yet, so both use and release it. The buffer comes from a pool, and may
+ * belong to another client by then.
  */
 final class LockingConnectionFactory extends HttpConnectionFactory {
 

@@ -12,8 +12,9 @@ import org.consort.Outcome;
 import org.consort.Receipt;
 
 /**
- * Measures the latency of a linearizable read several times a second while there are watchers: from the request until this member has everything that
- * the group had acknowledged. That is about as long as the protocol takes to agree, and it can be measured in an idle group too. Thread-safe.
+ * Measures the latency of a linearizable read several times a second while there are watchers: from the request until
+ * this member has everything that the group had acknowledged. That is about as long as the protocol takes to agree, and
+ * it can be measured in an idle group too. Thread-safe.
  */
 final class ReadProbe {
 
@@ -32,7 +33,10 @@ final class ReadProbe {
         this.group = group;
     }
 
-    /** Returns what was measured since the last call; empty if nothing was. Measuring continues for some seconds after it. */
+    /**
+     * Returns what was measured since the last call; empty if nothing was. Measuring continues for some seconds after
+     * it.
+     */
     Map<String, Object> take(long nowNanos) {
         Map<String, Object> facts = new LinkedHashMap<>();
         boolean begin;

@@ -18,8 +18,8 @@ import org.consort.Registration;
 import org.consort.commands.GroupJson;
 
 /**
- * The messages delivered last, for display. It listens only for a while after a request, and in a busy group only until it has a full page, so that
- * the group is not slowed down by a copy of each message. Thread-safe.
+ * The messages delivered last, for display. It listens only for a while after a request, and in a busy group only until
+ * it has a full page, so that the group is not slowed down by a copy of each message. Thread-safe.
  */
 final class RecentMessages implements GroupListener {
 

@@ -26,8 +26,9 @@ import org.osgi.service.servlet.whiteboard.Preprocessor;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP API of this node, configured by {@code org.consort.http}: a servlet that answers requests, and an access filter that checks them before
- * this and all other servlets. Both are registered with Felix HTTP by the HTTP Whiteboard.
+ * The HTTP API of this node, configured by {@code org.consort.http}: a servlet that answers requests, and an access
+ * filter that checks them before this and all other servlets. Both are registered with Felix HTTP by the HTTP
+ * Whiteboard.
  */
 @Component(
         service = Server.class,
@@ -49,8 +50,8 @@ public final class Server {
      * Reads the configuration.
      *
      * @param felix Felix HTTP, which opens its port when it is configured. Until then, the launcher answers probes
-     * @throws IllegalArgumentException for an unknown or invalid setting, or if other machines could use the groups without
-     *     credentials
+     * @throws IllegalArgumentException for an unknown or invalid setting, or if other machines could use the groups
+     *     without credentials
      */
     @Activate
     public Server(

@@ -1,13 +1,14 @@
 /**
  * The HTTP API: access to groups by HTTP and JSON, for any language, for {@code curl} and for external test suites.
  *
- * <p>Read {@link org.consort.http.Server} first; {@code docs/reference/http.md} is the manual and {@code docs/openapi.yaml} the contract, which a test compares
- * with the {@link org.consort.commands.Routes}. A request runs entirely on a thread of the HTTP server. It waits for the group's answers there, and never
- * on a thread of the group.
+ * <p>Read {@link org.consort.http.Server} first; {@code docs/reference/http.md} is the manual and
+ * {@code docs/openapi.yaml} the contract, which a test compares with the {@link org.consort.commands.Routes}. A request
+ * runs entirely on a thread of the HTTP server. It waits for the group's answers there, and never on a thread of the
+ * group.
  *
- * <p>Other bundles can add pages by the HTTP Whiteboard: they register a {@code jakarta.servlet.Servlet} service with the property
- * {@code osgi.http.whiteboard.servlet.pattern}, for example {@code /metrics}. {@link org.consort.http.AccessFilter} checks the requests to them too,
- * so they need no protection of their own.
+ * <p>Other bundles can add pages by the HTTP Whiteboard: they register a {@code jakarta.servlet.Servlet} service with
+ * the property {@code osgi.http.whiteboard.servlet.pattern}, for example {@code /metrics}.
+ * {@link org.consort.http.AccessFilter} checks the requests to them too, so they need no protection of their own.
  */
 @NullMarked
 package org.consort.http;

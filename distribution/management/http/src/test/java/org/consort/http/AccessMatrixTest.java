@@ -39,7 +39,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Crosses every operation of {@code docs/openapi.yaml} with every kind of client, and with every kind of table that it can name. */
+/**
+ * Crosses every operation of {@code docs/openapi.yaml} with every kind of client, and with every kind of table that it
+ * can name.
+ */
 class AccessMatrixTest {
 
     @RegisterExtension
@@ -55,8 +58,8 @@ class AccessMatrixTest {
     }
 
     /**
-     * Each line has the weakest client that is admitted, and a request. "reads" and "writes" depend on the table. A request may be one that fails after
-     * its client was admitted.
+     * Each line has the weakest client that is admitted, and a request. "reads" and "writes" depend on the table. A
+     * request may be one that fails after its client was admitted.
      */
     private static final String RULES = """
             READ      GET /v1/modules

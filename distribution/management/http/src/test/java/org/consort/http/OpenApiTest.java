@@ -16,7 +16,10 @@ import org.consort.commands.NodeServices;
 import org.consort.commands.Route;
 import org.junit.jupiter.api.Test;
 
-/** The servlet has exactly the operations of {@code docs/openapi.yaml}. The container tests check that its responses match the contract. */
+/**
+ * The servlet has exactly the operations of {@code docs/openapi.yaml}. The container tests check that its responses
+ * match the contract.
+ */
 class OpenApiTest {
 
     private static final Path CONTRACT = Path.of("../../../docs/openapi.yaml");

@@ -19,7 +19,9 @@ final class HealthPage extends HttpServlet {
 
     private static final long FRESH_NANOS = 500_000_000;
 
-    /** The last results. Many requests at once must not make a healthy node seem dead because they wait for each other. */
+    /**
+     * The last results. Many requests at once must not make a healthy node seem dead because they wait for each other.
+     */
     private final transient Map<Probe, Result> results = new ConcurrentHashMap<>();
 
     private final transient MonitoredNode node;

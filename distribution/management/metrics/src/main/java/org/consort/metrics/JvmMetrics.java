@@ -14,7 +14,10 @@ import java.lang.management.MemoryMXBean;
 import java.time.Duration;
 import java.util.List;
 
-/** The metrics of the JVM that affect a group: pauses, memory and processor time. They have the same names as in the Prometheus client library. */
+/**
+ * The metrics of the JVM that affect a group: pauses, memory and processor time. They have the same names as in the
+ * Prometheus client library.
+ */
 final class JvmMetrics {
 
     private JvmMetrics() {}

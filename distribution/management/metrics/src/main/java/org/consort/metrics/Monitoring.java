@@ -26,7 +26,10 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 
-/** Registers pages for metrics and health with the server of the HTTP Whiteboard, and health checks with the executor of Felix Health Checks. */
+/**
+ * Registers pages for metrics and health with the server of the HTTP Whiteboard, and health checks with the executor of
+ * Felix Health Checks.
+ */
 @Component(service = Monitoring.class, immediate = true)
 public final class Monitoring {
 

@@ -68,7 +68,10 @@ final class PrometheusMetrics {
         return new MetricSnapshots(all);
     }
 
-    /** Returns a metric's value in each sample, with the sample's name as the label. Samples without this value are left out. */
+    /**
+     * Returns a metric's value in each sample, with the sample's name as the label. Samples without this value are left
+     * out.
+     */
     private static MetricSnapshot snapshot(Metric metric, List<StatisticsSample> all, String label) {
         List<StatisticsSample> known = all.stream().filter(metric::isIn).toList();
         return switch (metric.kind()) {

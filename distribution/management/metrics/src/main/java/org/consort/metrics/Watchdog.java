@@ -12,8 +12,8 @@ import java.util.concurrent.TimeoutException;
 import org.consort.internal.Daemons;
 
 /**
- * Queries groups on a separate thread, with a timeout. So monitoring gets an answer even if a lock is never released, and at most one thread hangs.
- * Thread-safe.
+ * Queries groups on a separate thread, with a timeout. So monitoring gets an answer even if a lock is never released,
+ * and at most one thread hangs. Thread-safe.
  */
 final class Watchdog implements AutoCloseable {
 

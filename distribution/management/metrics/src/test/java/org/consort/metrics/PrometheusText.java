@@ -12,8 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses the text format of Prometheus, version 0.0.4, as strictly as its specification allows, and applies the rules of
- * {@code promtool check metrics}.
+ * Parses the text format of Prometheus, version 0.0.4, as strictly as its specification allows, and applies the rules
+ * of {@code promtool check metrics}.
  *
  * @param types of all metrics, by name
  * @param samples values, by name and labels

@@ -45,9 +45,11 @@ import org.consort.service.Services;
 import org.consort.spi.Blocking;
 
 /**
- * Lists what applications keep in a group, as values for JSON. {@code docs/openapi.yaml} describes the items. Thread-safe.
+ * Lists what applications keep in a group, as values for JSON. {@code docs/openapi.yaml} describes the items.
+ * Thread-safe.
  *
- * <p>Elections, locks and standby services are read linearizably, so a node that is cut off never names a former leader. All else is this node's local state.
+ * <p>Elections, locks and standby services are read linearizably, so a node that is cut off never names a former
+ * leader. All else is this node's local state.
  */
 public final class Inventory {
 
@@ -98,14 +100,18 @@ public final class Inventory {
         }
     }
 
-    /** Creates the lists for a client that may read these tables. Items from other tables are neither listed nor counted. */
+    /**
+     * Creates the lists for a client that may read these tables. Items from other tables are neither listed nor
+     * counted.
+     */
     public Inventory(Group group, Predicate<String> isReadable) {
         this.group = group;
         this.isReadable = isReadable;
     }
 
     /**
-     * Returns the {@code items} of a page, and the {@code total} number of matches. May block for the group's {@code read.timeout.ms}.
+     * Returns the {@code items} of a page, and the {@code total} number of matches. May block for the group's
+     * {@code read.timeout.ms}.
      *
      * @throws IllegalArgumentException if there is no such list, or the group lacks the model that it needs
      * @throws NotExecutedException if this node can't know the list at present
@@ -315,7 +321,10 @@ public final class Inventory {
         }
     }
 
-    /** The items of the list {@code standby} by name, as this node last knew them. None if it has no database now. Does not block. */
+    /**
+     * The items of the list {@code standby} by name, as this node last knew them. None if it has no database now. Does
+     * not block.
+     */
     public Map<String, Map<String, Object>> localStandbyServices() {
         try (DatabaseSnapshot snapshot = database().snapshot()) {
             return standbyServices(snapshot);
@@ -358,7 +367,10 @@ public final class Inventory {
                 byState.getOrDefault("failed", List.of()));
     }
 
-    /** A field of a flat JSON object, or an empty string. Names and states have no escapes, so applications need no parser for this. */
+    /**
+     * A field of a flat JSON object, or an empty string. Names and states have no escapes, so applications need no
+     * parser for this.
+     */
     private static String field(String json, String name) {
         Matcher value = Pattern.compile("\"" + name + "\": ?\"([^\"]*)\"").matcher(json);
         return value.find() ? value.group(1) : "";

@@ -15,7 +15,10 @@ public final class MetricCatalogue {
     public static final Metric STATE =
             gauge("consort_group_state", "state", "1 for this node's current state, 0 for the other states.");
 
-    /** Has the label {@code group}, and a series for each of the {@link #CONDITION_KINDS} in the label {@code condition}. */
+    /**
+     * Has the label {@code group}, and a series for each of the {@link #CONDITION_KINDS} in the label
+     * {@code condition}.
+     */
     public static final Metric CONDITION =
             gauge("consort_group_condition", "condition", "1 if this node reports the condition, 0 otherwise.");
 

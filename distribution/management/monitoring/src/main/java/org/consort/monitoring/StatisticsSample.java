@@ -14,7 +14,10 @@ import org.consort.Group;
  */
 public record StatisticsSample(String name, Map<String, String> values) {
 
-    /** The histogram of a group that has never changed its stack, whose statistics lack it. A series should exist before its first event. */
+    /**
+     * The histogram of a group that has never changed its stack, whose statistics lack it. A series should exist before
+     * its first event.
+     */
     private static final String NO_PAUSES = "<1ms:0 <2ms:0 <5ms:0 <10ms:0 <20ms:0 <50ms:0 <100ms:0 <1000ms:0 more:0";
 
     /** Takes a sample of a group, without waiting for its thread. */

@@ -8,9 +8,11 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.servlet.context.ServletContextHelper;
 
 /**
- * Requires one of the node's tokens with the role {@code operate} for the Felix Web Console, on any address, because its users can install bundles and
- * so run code as the user of this process. The access filter of Consort's HTTP server has already checked the token, and passes on the name and the role
- * of its holder. Without that filter, nobody gets access. The launcher makes the console wait for this provider, so that the console's default user {@code admin} is never accepted.
+ * Requires one of the node's tokens with the role {@code operate} for the Felix Web Console, on any address, because
+ * its users can install bundles and so run code as the user of this process. The access filter of Consort's HTTP server
+ * has already checked the token, and passes on the name and the role of its holder. Without that filter, nobody gets
+ * access. The launcher makes the console wait for this provider, so that the console's default user {@code admin} is
+ * never accepted.
  */
 @Component(service = SecurityProvider.class, property = SecurityProvider.PROPERTY_ID + "=consort")
 public final class TokenHolders implements SecurityProvider {

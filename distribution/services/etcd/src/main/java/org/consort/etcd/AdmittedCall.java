@@ -19,7 +19,10 @@ final class AdmittedCall<Q extends Message> implements Call.Handler<Q> {
     private final Route<Q> route;
     private final Call.Handler<Q> handler;
 
-    /** Has the request that waits for the node to join, or for the check of its permissions. The check may outlast the call, but the request must not. */
+    /**
+     * Has the request that waits for the node to join, or for the check of its permissions. The check may outlast the
+     * call, but the request must not.
+     */
     private @Nullable Runnable deferred;
 
     private boolean isHalfClosed;
@@ -34,8 +37,9 @@ final class AdmittedCall<Q extends Message> implements Call.Handler<Q> {
     }
 
     /**
-     * Runs the task that parses some bytes of the client, now or later. Parsing a large request can take the event loop a second, so the call fails
-     * instead if the client has no permissions. This member's replica may lag, so that takes a linearizable read.
+     * Runs the task that parses some bytes of the client, now or later. Parsing a large request can take the event loop
+     * a second, so the call fails instead if the client has no permissions. This member's replica may lag, so that
+     * takes a linearizable read.
      */
     void parse(int bytes, Runnable parser) {
         // The limit counts one request of each call, but a stream of renewals accepts many at a time.

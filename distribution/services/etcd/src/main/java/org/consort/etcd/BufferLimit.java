@@ -15,9 +15,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Limits the memory of all connections: open streams, incomplete requests, and responses that clients have not read. Each connection has its own
- * allocator, which counts its buffers. Above the limit, the connection that has the most is closed. If connections without
- * permissions have more than half of the limit, it is one of them. Event loop.
+ * Limits the memory of all connections: open streams, incomplete requests, and responses that clients have not read.
+ * Each connection has its own allocator, which counts its buffers. Above the limit, the connection that has the most is
+ * closed. If connections without permissions have more than half of the limit, it is one of them. Event loop.
  */
 final class BufferLimit {
 
@@ -48,7 +48,9 @@ final class BufferLimit {
         channel.closeFuture().addListener(closed -> remove(allocator));
     }
 
-    /** Counts other memory of a connection, or releases it if the number is negative. Does nothing before {@link #add}. */
+    /**
+     * Counts other memory of a connection, or releases it if the number is negative. Does nothing before {@link #add}.
+     */
     static void count(Channel channel, long bytes) {
         if (channel.alloc() instanceof Allocator connection) {
             connection.countObjects(bytes);

@@ -151,7 +151,10 @@ abstract class Call {
         whenSent(() -> close(Status.OK));
     }
 
-    /** Runs a task when no response in chunks is incomplete, or the call has ended. It precedes the tasks of {@link #whenReady}. */
+    /**
+     * Runs a task when no response in chunks is incomplete, or the call has ended. It precedes the tasks of
+     * {@link #whenReady}.
+     */
     final void whenSent(Runnable task) {
         sentListeners.add(task);
         sent();
@@ -217,7 +220,10 @@ abstract class Call {
         }
     }
 
-    /** Like {@link #whenEnded}, but also waits for the call's write, which keeps the request in memory even if the client has given up. */
+    /**
+     * Like {@link #whenEnded}, but also waits for the call's write, which keeps the request in memory even if the
+     * client has given up.
+     */
     final void whenReleased(Runnable task) {
         whenEnded(() -> {
             if (lastWrite.isDone()) {

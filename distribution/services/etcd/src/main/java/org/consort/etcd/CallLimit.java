@@ -13,7 +13,9 @@ import java.util.function.Function;
 /** Limits the number of calls in progress, and the memory of their requests. Event loop. */
 final class CallLimit {
 
-    /** Small requests always pass, because they renew leases and take locks. The number of calls limits their memory. */
+    /**
+     * Small requests always pass, because they renew leases and take locks. The number of calls limits their memory.
+     */
     private static final int SMALL_REQUEST_BYTES = 256;
 
     private static final int SMALL_REQUEST_OPERATIONS = 8;
@@ -52,7 +54,10 @@ final class CallLimit {
         return callsByPeer.containsKey(peer);
     }
 
-    /** If the limit is reached, ends the oldest call of the busiest connection. That connection must have at least two calls more than the new call's. */
+    /**
+     * If the limit is reached, ends the oldest call of the busiest connection. That connection must have at least two
+     * calls more than the new call's.
+     */
     void makeRoomFor(Call call) {
         if (calls >= callsLimit) {
             Set<Call> busiest = reportBusiest();
@@ -107,7 +112,10 @@ final class CallLimit {
             this.call = call;
         }
 
-        /** Counts a request until the call gets its next one, or is released. Throws etcd's error if there is no room for it. */
+        /**
+         * Counts a request until the call gets its next one, or is released. Throws etcd's error if there is no room
+         * for it.
+         */
         void hold(int requestBytes, long operations) {
             bytes -= size;
             size = requestBytes + OPERATION_BYTES * operations;

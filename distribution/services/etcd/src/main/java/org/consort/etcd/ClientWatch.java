@@ -21,14 +21,18 @@ import org.consort.internal.ComputedList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch of a client. If the client reads too slowly, the watch stops listening, and later resumes from the database's history. So a slow
- * client holds at most one revision in memory, and misses no event without being told. Event loop.
+ * One watch of a client. If the client reads too slowly, the watch stops listening, and later resumes from the
+ * database's history. So a slow client holds at most one revision in memory, and misses no event without being told.
+ * Event loop.
  */
 final class ClientWatch {
 
     private static final int QUEUED_REVISIONS = 256;
 
-    /** Larger responses are sent in chunks. Some JSON clients expect each response in one chunk, so any single event fits. */
+    /**
+     * Larger responses are sent in chunks. Some JSON clients expect each response in one chunk, so any single event
+     * fits.
+     */
     private static final int WHOLE_BYTES = 4 << 20;
 
     private final Call call;
@@ -109,8 +113,8 @@ final class ClientWatch {
     }
 
     /**
-     * Takes the result of {@link Database#watchProgress}. Returns false if it says nothing about this watch: the watch has not listened all
-     * the time since the call, or it is already at a later revision.
+     * Takes the result of {@link Database#watchProgress}. Returns false if it says nothing about this watch: the watch
+     * has not listened all the time since the call, or it is already at a later revision.
      *
      * @param asked the subscription at the time of the call
      */
@@ -137,7 +141,10 @@ final class ClientWatch {
         }
     }
 
-    /** With the quorum protocol, a replica goes back only to recover from its log. In the same line, it then repeats the same writes. */
+    /**
+     * With the quorum protocol, a replica goes back only to recover from its log. In the same line, it then repeats the
+     * same writes.
+     */
     private void skip(long after, long to) {
         unsubscribe();
         store.whenJoined(call, () -> {

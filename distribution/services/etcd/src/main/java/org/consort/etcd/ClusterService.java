@@ -53,8 +53,8 @@ final class ClusterService {
     }
 
     /**
-     * Stores this node's URL for the other members, unless they have it. It does so once in each view, so two servers of one node don't keep overwriting each
-     * other. Event loop; a later call makes up for a failure.
+     * Stores this node's URL for the other members, unless they have it. It does so once in each view, so two servers
+     * of one node don't keep overwriting each other. Event loop; a later call makes up for a failure.
      */
     void announce(String url) {
         String name = store.group().self().name();

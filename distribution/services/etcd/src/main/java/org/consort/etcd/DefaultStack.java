@@ -28,7 +28,10 @@ final class DefaultStack {
 
     private DefaultStack() {}
 
-    /** Proposes the change once this node has joined. The result completes, never exceptionally, when the group has decided. */
+    /**
+     * Proposes the change once this node has joined. The result completes, never exceptionally, when the group has
+     * decided.
+     */
     static CompletableFuture<?> apply(Group group, ConfigurationAdmin admin)
             throws IOException, InvalidSyntaxException {
         Configuration[] chosen = admin.listConfigurations("(&(service.factoryPid=org.consort.group)(protocol=*))");
@@ -40,7 +43,10 @@ final class DefaultStack {
                 : group.joined().thenCompose(view -> propose(group, ATTEMPTS)).handle((result, left) -> group);
     }
 
-    /** Nodes that start together all propose it, and the group refuses all but one. The others ask again, until they see the change. */
+    /**
+     * Nodes that start together all propose it, and the group refuses all but one. The others ask again, until they see
+     * the change.
+     */
     private static CompletableFuture<Group> propose(Group group, int attempts) {
         if (group.epoch() > 1
                 || !group.stack()

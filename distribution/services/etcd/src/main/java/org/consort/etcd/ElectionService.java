@@ -39,8 +39,9 @@ import org.consort.etcd.proto.TxnResponse;
 import org.consort.etcd.proto.UnlockRequest;
 
 /**
- * The services {@code Lock} and {@code Election}. A candidate creates the key {@code NAME/LEASE}, and the oldest key with that prefix wins.
- * etcd's client libraries use the same keys, so they can compete with the callers of these services.
+ * The services {@code Lock} and {@code Election}. A candidate creates the key {@code NAME/LEASE}, and the oldest key
+ * with that prefix wins. etcd's client libraries use the same keys, so they can compete with the callers of these
+ * services.
  */
 record ElectionService(Store store, LeaseService leases, Executor readers) {
 

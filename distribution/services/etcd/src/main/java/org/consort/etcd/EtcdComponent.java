@@ -22,7 +22,10 @@ import org.osgi.service.metatype.annotations.Designate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs an {@link EtcdServer} for the configuration {@code org.consort.etcd}. It starts again when the groups of the container change. */
+/**
+ * Runs an {@link EtcdServer} for the configuration {@code org.consort.etcd}. It starts again when the groups of the
+ * container change.
+ */
 @Component(
         service = {},
         immediate = true,

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The errors of etcd. Clients recognize them by their exact code and text.
  *
- * <p>A write that may have been executed gets {@link #TIMEOUT} or {@link #CONNECTION_LOST}. Never use the codes CANCELLED and DEADLINE_EXCEEDED: etcd's
- * client repeats any request after them.
+ * <p>A write that may have been executed gets {@link #TIMEOUT} or {@link #CONNECTION_LOST}. Never use the codes
+ * CANCELLED and DEADLINE_EXCEEDED: etcd's client repeats any request after them.
  */
 enum EtcdError {
     EMPTY_KEY(Status.INVALID_ARGUMENT, "key is not provided"),

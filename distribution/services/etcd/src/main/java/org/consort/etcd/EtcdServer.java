@@ -22,7 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves one table of a group's database to clients of etcd's v3 API. Start one at each member that clients should reach.
+ * Serves one table of a group's database to clients of etcd's v3 API. Start one at each member that clients should
+ * reach.
  *
  * <pre>{@code
  * Node node = Node.start(NodeSettings.named("a").data(directory));
@@ -32,8 +33,9 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p>Requests are linearizable unless the client asks otherwise. They are as durable as the group's stack, and the server logs a warning if
- * that is less than etcd guarantees. docs/reference/etcd.md lists the settings, and the differences from etcd. Thread-safe.
+ * <p>Requests are linearizable unless the client asks otherwise. They are as durable as the group's stack, and the
+ * server logs a warning if that is less than etcd guarantees. docs/reference/etcd.md lists the settings, and the
+ * differences from etcd. Thread-safe.
  */
 public final class EtcdServer implements AutoCloseable {
 
@@ -65,8 +67,9 @@ public final class EtcdServer implements AutoCloseable {
     private EtcdServer(Store store, EtcdSettings settings, Threads threads) throws IOException {
         this.group = store.group();
         this.threads = threads;
-        settings.tls().ifPresent(files -> threads.loop()
-                    .scheduleWithFixedDelay(() -> files.reload(threads.readers()), 1, 1, TimeUnit.SECONDS));
+        settings.tls()
+                .ifPresent(files -> threads.loop()
+                        .scheduleWithFixedDelay(() -> files.reload(threads.readers()), 1, 1, TimeUnit.SECONDS));
         ClusterService cluster = new ClusterService(store, settings.isRestricted(), threads.readers());
         this.routes = new Routes(store, settings, cluster, threads);
         this.port = new PortSharing(
@@ -132,7 +135,10 @@ public final class EtcdServer implements AutoCloseable {
         }
     }
 
-    /** Returns a copy of a group's settings with etcd's durability: the quorum protocol, with its log on disk. The node needs a data directory. */
+    /**
+     * Returns a copy of a group's settings with etcd's durability: the quorum protocol, with its log on disk. The node
+     * needs a data directory.
+     */
     public static GroupSettings durable(GroupSettings settings) {
         return settings.protocol("quorum").with("quorum.storage", "durable");
     }
@@ -148,8 +154,8 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     /**
-     * Closes the port, and sends the clients to other nodes. Streams end at once, and other requests get four seconds to finish. Returns when all
-     * connections are closed. The node stays in its group.
+     * Closes the port, and sends the clients to other nodes. Streams end at once, and other requests get four seconds
+     * to finish. Returns when all connections are closed. The node stays in its group.
      */
     @Override
     public void close() {
@@ -173,7 +179,9 @@ public final class EtcdServer implements AutoCloseable {
         }
     }
 
-    /** gRPC's shutdownNow would end the calls with CANCELLED. etcd's client then repeats a write, and gives up a watch. */
+    /**
+     * gRPC's shutdownNow would end the calls with CANCELLED. etcd's client then repeats a write, and gives up a watch.
+     */
     private void drain() {
         try {
             // This sends GOAWAY, so the clients don't resume their streams here.

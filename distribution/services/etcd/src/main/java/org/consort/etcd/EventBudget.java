@@ -3,7 +3,10 @@ package org.consort.etcd;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** Limits the events that the watches of a server hold. A watch that finds no room drops its events, and reads them from the history later. Event loop. */
+/**
+ * Limits the events that the watches of a server hold. A watch that finds no room drops its events, and reads them from
+ * the history later. Event loop.
+ */
 final class EventBudget {
 
     /** A revision with more events is huge. */
@@ -35,7 +38,10 @@ final class EventBudget {
         keptBytes -= bytes;
     }
 
-    /** Counts a huge revision until {@link #endSending}. If too many are being sent, it returns false, and runs the task later. */
+    /**
+     * Counts a huge revision until {@link #endSending}. If too many are being sent, it returns false, and runs the task
+     * later.
+     */
     boolean beginSending(int events, Runnable tryAgain) {
         if (listedBytes >= limitBytes) {
             waiting.add(tryAgain);

@@ -9,8 +9,9 @@ import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 
 /**
- * Passes on one message of gRPC's log per minute. gRPC logs a stack trace for each oversized or malformed request, with {@code java.util.logging}. In a container, that
- * would go to the console's file, and any client could fill the disk. Thread-safe.
+ * Passes on one message of gRPC's log per minute. gRPC logs a stack trace for each oversized or malformed request, with
+ * {@code java.util.logging}. In a container, that would go to the console's file, and any client could fill the disk.
+ * Thread-safe.
  */
 final class GrpcLog extends Handler {
 

@@ -28,7 +28,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/** A call in JSON. The body has all requests, one object after another. A stream has one chunk for each response, unless that is very large. Event loop. */
+/**
+ * A call in JSON. The body has all requests, one object after another. A stream has one chunk for each response, unless
+ * that is very large. Event loop.
+ */
 final class JsonCall extends Call {
 
     private static final int MAX_REQUESTS = 4096;

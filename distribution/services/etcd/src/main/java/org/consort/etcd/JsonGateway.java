@@ -31,7 +31,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves the routes as JSON on one HTTP/1.1 connection, in the format of etcd's gateway. Also serves the version, probes and metrics. Event loop. */
+/**
+ * Serves the routes as JSON on one HTTP/1.1 connection, in the format of etcd's gateway. Also serves the version,
+ * probes and metrics. Event loop.
+ */
 final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     /** The largest request, in base64. */
@@ -190,7 +193,10 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
         context.close();
     }
 
-    /** Lets the current call respond before the server closes the connection. It is the last handler, so the others can still close at once. */
+    /**
+     * Lets the current call respond before the server closes the connection. It is the last handler, so the others can
+     * still close at once.
+     */
     private final class GracefulClose extends ChannelOutboundHandlerAdapter {
 
         private boolean isClosing;
@@ -198,7 +204,8 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
         @Override
         public void close(ChannelHandlerContext context, ChannelPromise promise) {
             isClosing = true;
-            Runnable flushAndClose = () -> context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> context.close(promise));
+            Runnable flushAndClose =
+                    () -> context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> context.close(promise));
             if (current == null) {
                 flushAndClose.run();
             } else {

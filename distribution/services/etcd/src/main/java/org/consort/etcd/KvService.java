@@ -68,7 +68,10 @@ record KvService(Store store, int transactionLimit, Executor readers, ResponseBu
         write(call, plan -> plan.txn(request, transactionLimit));
     }
 
-    /** If the database rejects the request as too large, nothing has changed. It then waits for the budget, and runs as a large transaction. */
+    /**
+     * If the database rejects the request as too large, nothing has changed. It then waits for the budget, and runs as
+     * a large transaction.
+     */
     private <M extends Message> void write(
             Call call, Function<TxnPlan, Function<TxnPlan.Results, Response<M>>> planner) {
         Runnable large = () -> call.awaitWrite(

@@ -90,7 +90,10 @@ record LeaseService(Store store) {
                 .thenApply(time -> response(id, seconds(time)).build());
     }
 
-    /** Rounds down, so that clients never count on too much time. But 0 would mean that a short lease of a Java program has ended. */
+    /**
+     * Rounds down, so that clients never count on too much time. But 0 would mean that a short lease of a Java program
+     * has ended.
+     */
     private static long seconds(Duration time) {
         return time.isZero() ? 0 : Math.max(1, time.toSeconds());
     }

@@ -4,7 +4,10 @@ import java.util.Optional;
 import org.consort.Group;
 import org.consort.database.TableInfo;
 
-/** The metrics of etcd that mean the same here, and those of the certificate, in Prometheus's text format. The node's HTTP port has all others. */
+/**
+ * The metrics of etcd that mean the same here, and those of the certificate, in Prometheus's text format. The node's
+ * HTTP port has all others.
+ */
 record MetricsPage(Store store, Optional<TlsFiles> tls) {
 
     static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";

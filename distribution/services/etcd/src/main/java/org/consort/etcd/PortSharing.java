@@ -36,8 +36,8 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
- * Serves gRPC and JSON on one port. It takes each new connection from gRPC's server socket, ends TLS, and looks at the first bytes. Only
- * connections with the preface of HTTP/2 go back to gRPC. Event loop.
+ * Serves gRPC and JSON on one port. It takes each new connection from gRPC's server socket, ends TLS, and looks at the
+ * first bytes. Only connections with the preface of HTTP/2 go back to gRPC. Event loop.
  */
 final class PortSharing extends ChannelInboundHandlerAdapter {
 

@@ -11,9 +11,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Holds input back until the event loop has run its tasks. The loop reads all connections before it runs a task, and only tasks free the memory of closed
- * streams and connections. The {@link BufferLimit} no longer counts that memory, so one pass could fill the heap with it. One instance serves all
- * connections of a loop. Event loop.
+ * Holds input back until the event loop has run its tasks. The loop reads all connections before it runs a task, and
+ * only tasks free the memory of closed streams and connections. The {@link BufferLimit} no longer counts that memory,
+ * so one pass could fill the heap with it. One instance serves all connections of a loop. Event loop.
  */
 @ChannelHandler.Sharable
 final class ReadThrottle extends ChannelInboundHandlerAdapter {

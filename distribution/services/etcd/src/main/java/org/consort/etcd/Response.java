@@ -12,8 +12,8 @@ import java.util.ListIterator;
 import java.util.Optional;
 
 /**
- * A message that may be too large to build. It consists of a head, and the items of one further field, which may be computed while they are sent. One
- * thread at a time.
+ * A message that may be too large to build. It consists of a head, and the items of one further field, which may be
+ * computed while they are sent. One thread at a time.
  */
 final class Response<M extends Message> {
 

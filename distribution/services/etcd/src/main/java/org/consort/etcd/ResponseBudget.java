@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Limits the rows that large responses refer to. A response shares them with the database, but keeps them in memory if they are deleted before the client
- * has read it. Requests that don't fit wait, and their connections take turns. Event loop.
+ * Limits the rows that large responses refer to. A response shares them with the database, but keeps them in memory if
+ * they are deleted before the client has read it. Requests that don't fit wait, and their connections take turns. Event
+ * loop.
  *
- * <p>The budget has two halves, so that the read of one large value never waits for a huge range. A response that exceeds a half is sent alone.
+ * <p>The budget has two halves, so that the read of one large value never waits for a huge range. A response that
+ * exceeds a half is sent alone.
  */
 final class ResponseBudget {
 
@@ -46,8 +48,8 @@ final class ResponseBudget {
     }
 
     /**
-     * Replaces what a call holds, if there is room. Otherwise returns false, and runs the task when the call holds the memory.
-     * The caller must keep no rows meanwhile.
+     * Replaces what a call holds, if there is room. Otherwise returns false, and runs the task when the call holds the
+     * memory. The caller must keep no rows meanwhile.
      */
     boolean holdOrWait(Call call, long bytes, Runnable then) {
         Half half = halfFor(bytes);
@@ -92,8 +94,8 @@ final class ResponseBudget {
     }
 
     /**
-     * Closes connections whose huge responses the writes have overtaken. Otherwise the heap could have to hold two full stores. The history measures the
-     * writes, because its size is limited. Called once a second.
+     * Closes connections whose huge responses the writes have overtaken. Otherwise the heap could have to hold two full
+     * stores. The history measures the writes, because its size is limited. Called once a second.
      */
     void closeOvertakenReaders(long oldestRevision, long revision) {
         if (oldestRevision <= historyMark) {

@@ -133,7 +133,10 @@ final class Routes {
         return new AdmittedCall<>(call, store, entry, route);
     }
 
-    /** Whether the connection from this address has a call in progress that is not under the limits for clients without permissions. */
+    /**
+     * Whether the connection from this address has a call in progress that is not under the limits for clients without
+     * permissions.
+     */
     boolean hasPermittedCall(SocketAddress peer) {
         return limit.hasCalls(peer);
     }
@@ -143,7 +146,10 @@ final class Routes {
         return store.localUsers().isInvalid(client) ? EtcdError.INVALID_TOKEN : EtcdError.TOO_MANY_REQUESTS;
     }
 
-    /** Only a stream, a large response, or a call that waits for a lock, may last. Its client must have logged in, if that is required. */
+    /**
+     * Only a stream, a large response, or a call that waits for a lock, may last. Its client must have logged in, if
+     * that is required.
+     */
     private void checkLongCall(Call call) {
         if (!call.isWaiting()) {
             // No second check of the login: after "invalid auth token", a client repeats its write.
@@ -154,8 +160,8 @@ final class Routes {
     }
 
     /**
-     * Ends the waiting calls that require a leader, if this node has none. A write must not get this error, which says that it was not executed. Called
-     * once a second. A change of the stack blocks the group for less.
+     * Ends the waiting calls that require a leader, if this node has none. A write must not get this error, which says
+     * that it was not executed. Called once a second. A change of the stack blocks the group for less.
      */
     void checkLeader() {
         checksWithoutLeader = hasLeader() ? 0 : checksWithoutLeader + 1;
@@ -173,7 +179,10 @@ final class Routes {
         responses.events().wakeOne();
     }
 
-    /** Ends the calls that would not end by themselves. Other requests are still served, because clients don't repeat a write that is refused. */
+    /**
+     * Ends the calls that would not end by themselves. Other requests are still served, because clients don't repeat a
+     * write that is refused.
+     */
     void drain() {
         isDraining = true;
         calls().filter(Call::isWaiting).forEach(call -> call.close(EtcdError.STOPPED.status()));

@@ -35,8 +35,8 @@ import org.consort.internal.TokenFile;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and writes the table on behalf of clients. It checks their permissions at the revision that they read or write, so a revoked
- * permission never lets a later request pass, even at a member that lags. Thread-safe.
+ * Reads and writes the table on behalf of clients. It checks their permissions at the revision that they read or write,
+ * so a revoked permission never lets a later request pass, even at a member that lags. Thread-safe.
  */
 final class Store {
 
@@ -109,7 +109,9 @@ final class Store {
         }
     }
 
-    /** Whether the replica is unfit for local reads. A member that recovers from its log goes back to its last snapshot. */
+    /**
+     * Whether the replica is unfit for local reads. A member that recovers from its log goes back to its last snapshot.
+     */
     boolean isJoining() {
         return group.state() == Group.State.JOINING || awaitsFirstMajority();
     }
@@ -120,8 +122,8 @@ final class Store {
     }
 
     /**
-     * Whether the store is new, and most of the static members are missing. They may have the real store: a node that was
-     * told to found a group does so without them.
+     * Whether the store is new, and most of the static members are missing. They may have the real store: a node that
+     * was told to found a group does so without them.
      */
     boolean awaitsFirstMajority() {
 
@@ -141,16 +143,15 @@ final class Store {
     /** Runs a task now, or when this node has joined, unless the call ends first. Event loop. */
     void whenJoined(Call call, Runnable task) {
         if (isJoining()) {
-            call.loop()
-                    .schedule(() -> call.run(() -> whenJoined(call, task)), JOIN_POLL_MILLIS, TimeUnit.MILLISECONDS);
+            call.loop().schedule(() -> call.run(() -> whenJoined(call, task)), JOIN_POLL_MILLIS, TimeUnit.MILLISECONDS);
         } else {
             task.run();
         }
     }
 
     /**
-     * Makes a request, and repeats it while it is refused because this node rejoins. That happens to requests that were waiting when the node learned of
-     * its exclusion.
+     * Makes a request, and repeats it while it is refused because this node rejoins. That happens to requests that were
+     * waiting when the node learned of its exclusion.
      *
      * @param request exactly one request to the group, so that a refusal proves that nothing was executed
      */
@@ -188,8 +189,8 @@ final class Store {
     }
 
     /**
-     * The oldest revision that clients may read or watch from; 0 if nothing was compacted. In etcd, a watch can begin at the compacted
-     * revision. So this is one more than the database's oldest revision, whose own events are gone.
+     * The oldest revision that clients may read or watch from; 0 if nothing was compacted. In etcd, a watch can begin
+     * at the compacted revision. So this is one more than the database's oldest revision, whose own events are gone.
      */
     long compactRevision() {
         long oldest = database.oldestRevision();
@@ -212,7 +213,10 @@ final class Store {
         return users(database.get(AUTH, authKey));
     }
 
-    /** Whether the credentials are invalid, or allow no key; false while this node joins. The replica may lag, so this only chooses a limit. */
+    /**
+     * Whether the credentials are invalid, or allow no key; false while this node joins. The replica may lag, so this
+     * only chooses a limit.
+     */
     boolean lacksPermissions(Credentials credentials) {
         if (group.state() == Group.State.JOINING) {
             return false;
@@ -242,7 +246,9 @@ final class Store {
         return withTables(() -> database.read(AUTH, authKey)).thenApply(this::users);
     }
 
-    /** Checks a client against this member's replica. Before it refuses one, it makes sure that the replica is current. */
+    /**
+     * Checks a client against this member's replica. Before it refuses one, it makes sure that the replica is current.
+     */
     CompletableFuture<Users> authorize(Credentials credentials, Consumer<Access> check) {
         UnaryOperator<Users> checked = users -> {
             check.accept(users.access(credentials));
@@ -284,8 +290,8 @@ final class Store {
     record Found(RangeResult range, long revision) {}
 
     /**
-     * Reads on the executor, because that takes time in proportion to the range. One task reads and converts the rows, so they never wait in a queue. It
-     * does neither if the result was cancelled.
+     * Reads on the executor, because that takes time in proportion to the range. One task reads and converts the rows,
+     * so they never wait in a queue. It does neither if the result was cancelled.
      */
     <T> CompletableFuture<T> read(Credentials credentials, Read read, Executor executor, Function<Found, T> response) {
         CompletableFuture<DatabaseSnapshot> opened =
@@ -369,7 +375,10 @@ final class Store {
                 });
     }
 
-    /** Otherwise a client could keep the owner of a lease from revoking it, by attaching a key that the owner may not write. */
+    /**
+     * Otherwise a client could keep the owner of a lease from revoking it, by attaching a key that the owner may not
+     * write.
+     */
     private CompletableFuture<Users> authorizeLeases(Credentials credentials, Users users, TxnPlan plan) {
         if (plan.leases().isEmpty() || users.access(credentials).isRoot()) {
             return completedFuture(users);
@@ -386,7 +395,10 @@ final class Store {
                 .build();
     }
 
-    /** Makes exactly one request to the group. If a table is missing, it creates the tables, and makes the request again. */
+    /**
+     * Makes exactly one request to the group. If a table is missing, it creates the tables, and makes the request
+     * again.
+     */
     <T> CompletableFuture<T> withTables(Supplier<CompletableFuture<T>> request) {
         if (awaitsFirstMajority()) {
             return failedFuture(EtcdError.NO_LEADER.exception());

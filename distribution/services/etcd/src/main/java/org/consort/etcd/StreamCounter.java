@@ -16,8 +16,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the memory of open HTTP/2 streams towards the {@link BufferLimit}. The limit on calls is not enough: a stream stays on the heap after its call
- * has ended, until the client has read the response and closed its side. Event loop.
+ * Counts the memory of open HTTP/2 streams towards the {@link BufferLimit}. The limit on calls is not enough: a stream
+ * stays on the heap after its call has ended, until the client has read the response and closed its side. Event loop.
  */
 final class StreamCounter {
 
@@ -27,7 +27,10 @@ final class StreamCounter {
     /** The objects in which gRPC keeps a DATA frame. */
     private static final int FRAME_BYTES = 96;
 
-    /** gRPC copies smaller frames into arrays of its own. Larger ones stay in the connection's buffers, which are counted already. */
+    /**
+     * gRPC copies smaller frames into arrays of its own. Larger ones stay in the connection's buffers, which are
+     * counted already.
+     */
     private static final int SMALL_FRAME_BYTES = 1024;
 
     private static final int MESSAGE_PREFIX_BYTES = 5;
@@ -55,7 +58,9 @@ final class StreamCounter {
         });
     }
 
-    /** The stream of the call that is starting. With a direct executor, gRPC starts a call while it reads the headers. */
+    /**
+     * The stream of the call that is starting. With a direct executor, gRPC starts a call while it reads the headers.
+     */
     Usage starting() {
         return Objects.requireNonNull(starting, "gRPC is not reading headers");
     }

@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server's certificate, key and authorities. It compares the contents of the files, because their times need not change when a symbolic link is
- * swapped, as in Kubernetes. Thread-safe.
+ * The server's certificate, key and authorities. It compares the contents of the files, because their times need not
+ * change when a symbolic link is swapped, as in Kubernetes. Thread-safe.
  */
 final class TlsFiles {
 
@@ -81,7 +81,10 @@ final class TlsFiles {
         return !error.isEmpty();
     }
 
-    /** Reads the files again, unless that is in progress. If they can't be used, it logs why, and keeps the previous ones. */
+    /**
+     * Reads the files again, unless that is in progress. If they can't be used, it logs why, and keeps the previous
+     * ones.
+     */
     void reload(Executor executor) {
         if (!isReloading.getAndSet(true)) {
             executor.execute(this::reloadNow);

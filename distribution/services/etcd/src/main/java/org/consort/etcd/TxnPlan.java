@@ -30,7 +30,10 @@ import org.consort.etcd.proto.TxnRequest;
 import org.consort.etcd.proto.TxnResponse;
 import org.consort.internal.ComputedList;
 
-/** Checks the operations of a request, and translates them into steps of the database. Each method returns the reverse translation. */
+/**
+ * Checks the operations of a request, and translates them into steps of the database. Each method returns the reverse
+ * translation.
+ */
 final class TxnPlan {
 
     private final String table;

@@ -42,7 +42,9 @@ final class Users {
     private final Optional<TokenFile> tokenFile;
     private final Map<String, Access> accessByUser = new ConcurrentHashMap<>();
 
-    /** A quick digest of each user's password, once it has matched. Every change of the users or roles discards these. */
+    /**
+     * A quick digest of each user's password, once it has matched. Every change of the users or roles discards these.
+     */
     private final Map<String, byte[]> verified = new ConcurrentHashMap<>();
 
     /** @param row of the table {@code etcd.auth}; empty if nobody has added a user or role yet */
@@ -106,8 +108,8 @@ final class Users {
     }
 
     /**
-     * Checks a password. A repeated login is quick, because etcdctl logs in for every command. A wrong password always takes the full time. Only the thread
-     * for passwords may call this, so that it limits the rate of guesses.
+     * Checks a password. A repeated login is quick, because etcdctl logs in for every command. A wrong password always
+     * takes the full time. Only the thread for passwords may call this, so that it limits the rate of guesses.
      */
     boolean verifyPassword(String name, String password) {
         StoredAuth.User user = stored.getUsersOrDefault(name, Passwords.userWithoutPassword());

@@ -32,7 +32,9 @@ final class Waiter {
         return hasWaited;
     }
 
-    /** @param then gets the revision of the first change after the given revision, or 0 if that may have been compacted */
+    /**
+     * @param then gets the revision of the first change after the given revision, or 0 if that may have been compacted
+     */
     void awaitChange(KeyRange range, long after, Consumer<Long> then) {
         hasWaited = true;
         call.beginWaiting();

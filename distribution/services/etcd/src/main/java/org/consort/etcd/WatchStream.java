@@ -185,8 +185,7 @@ final class WatchStream implements Call.Handler<WatchRequest> {
                         .build());
                 call.whenReady(this::requestProgress);
             } else {
-                call.loop()
-                        .schedule(() -> call.run(this::retryProgress), PROGRESS_RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                call.loop().schedule(() -> call.run(this::retryProgress), PROGRESS_RETRY_MILLIS, TimeUnit.MILLISECONDS);
             }
         });
     }

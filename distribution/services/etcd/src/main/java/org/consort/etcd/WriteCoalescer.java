@@ -11,8 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the small writes of a connection into one buffer. gRPC writes a response as several buffers of a few bytes, and the JDK would copy each of them
- * into a direct buffer of its own. Nothing waits longer than until the next flush. Event loop.
+ * Copies the small writes of a connection into one buffer. gRPC writes a response as several buffers of a few bytes,
+ * and the JDK would copy each of them into a direct buffer of its own. Nothing waits longer than until the next flush.
+ * Event loop.
  */
 final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
 
@@ -21,7 +22,10 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
     /** The channel's writability does not count what waits here, so this is far below its high-water mark. */
     static final int BUFFER_BYTES = 8 << 10;
 
-    /** The promises of a response keep its stream on the heap, even if the client has reset it. A stream has at least two, and about 1.2 KiB. */
+    /**
+     * The promises of a response keep its stream on the heap, even if the client has reset it. A stream has at least
+     * two, and about 1.2 KiB.
+     */
     private static final int PROMISE_BYTES = 640;
 
     private final List<ChannelPromise> promises = new ArrayList<>();

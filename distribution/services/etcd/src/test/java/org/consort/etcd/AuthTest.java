@@ -70,7 +70,10 @@ class AuthTest extends ThreeServers {
 
     private String token;
 
-    /** Until the JVM has compiled the hash function, a busy machine may need longer for a password than a request may take. */
+    /**
+     * Until the JVM has compiled the hash function, a busy machine may need longer for a password than a request may
+     * take.
+     */
     @BeforeAll
     static void compile_the_hash_function() {
         assertTrue(Passwords.matches("secret", Passwords.userWith("secret")));

@@ -34,7 +34,10 @@ import org.consort.etcd.proto.WatchResponse;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the store has accepted, one request can read and delete. The data exceeds the server's buffers, and an ordinary transaction. */
+/**
+ * What the store has accepted, one request can read and delete. The data exceeds the server's buffers, and an ordinary
+ * transaction.
+ */
 @Tag("full")
 class LargeResponseTest extends ThreeServers {
 

@@ -57,7 +57,10 @@ class ReadThrottleTest {
         assertEquals(List.of("0"), events);
     }
 
-    /** Reads three buffers in one pass. Each one that gets through leaves some memory for tasks to free, and has another effect. */
+    /**
+     * Reads three buffers in one pass. Each one that gets through leaves some memory for tasks to free, and has another
+     * effect.
+     */
     private void read(int unfreedBytes, Consumer<Channel> effect) {
         EmbeddedChannel channel = new EmbeddedChannel(throttle, new SimpleChannelInboundHandler<ByteBuf>() {
             @Override

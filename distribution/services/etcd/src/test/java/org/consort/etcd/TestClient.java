@@ -75,8 +75,8 @@ final class TestClient implements AutoCloseable {
     }
 
     /**
-     * Asserts that a call ends because the server has closed the connection. gRPC's client reports UNKNOWN instead of UNAVAILABLE if it
-     * finds out by writing to the closed channel. A status from the server never has a cause.
+     * Asserts that a call ends because the server has closed the connection. gRPC's client reports UNKNOWN instead of
+     * UNAVAILABLE if it finds out by writing to the closed channel. A status from the server never has a cause.
      */
     static void assertDisconnected(Executable request) {
         Status status = assertThrows(StatusRuntimeException.class, request).getStatus();

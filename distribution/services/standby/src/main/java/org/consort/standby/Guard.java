@@ -12,8 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A process that runs the daemon and holds the address until a deadline, even if this JVM freezes or dies. {@code guard.sh} describes its protocol.
- * In turn, this JVM kills a guard that misses its deadline, so no method waits much longer than that. Not thread-safe.
+ * A process that runs the daemon and holds the address until a deadline, even if this JVM freezes or dies.
+ * {@code guard.sh} describes its protocol. In turn, this JVM kills a guard that misses its deadline, so no method waits
+ * much longer than that. Not thread-safe.
  */
 final class Guard {
 
@@ -82,7 +83,8 @@ final class Guard {
     }
 
     /**
-     * Sets the deadline on the clock of {@link Uptime}, and waits for the guard to confirm it. So the lease is not renewed for a guard that hangs.
+     * Sets the deadline on the clock of {@link Uptime}, and waits for the guard to confirm it. So the lease is not
+     * renewed for a guard that hangs.
      *
      * @return why the service can't continue; empty if it can
      */
@@ -118,7 +120,10 @@ final class Guard {
         return hasCarrier;
     }
 
-    /** Whether no process of the daemon was left at the last {@link #extend}. The guard reports that only after {@link #terminate}. */
+    /**
+     * Whether no process of the daemon was left at the last {@link #extend}. The guard reports that only after
+     * {@link #terminate}.
+     */
     boolean hasStopped() {
         return hasStopped;
     }

@@ -18,13 +18,17 @@ import org.consort.standby.StandbyTable.Row;
 /**
  * One candidate's side of the lease on a service. Not thread-safe.
  *
- * <p>The holder rewrites the service's row again and again. Its deadline counts from when it <em>sent</em> the last acknowledged write. The other
- * candidates count the lease from when they <em>received</em> that revision, and claim the row only if it has not changed by then. So the deadline
- * passes first, however long messages take. Clocks need not agree, but their rates must be within 1 %.
+ * <p>The holder rewrites the service's row again and again. Its deadline counts from when it <em>sent</em> the last
+ * acknowledged write. The other candidates count the lease from when they <em>received</em> that revision, and claim
+ * the row only if it has not changed by then. So the deadline passes first, however long messages take. Clocks need not
+ * agree, but their rates must be within 1 %.
  */
 final class ServiceLease {
 
-    /** Time for the daemon to die and for the kernel to remove the address. With the drift, it is 2 s of the default lease. */
+    /**
+     * Time for the daemon to die and for the kernel to remove the address. With the drift, it is 2 s of the default
+     * lease.
+     */
     private static final long STOP_MARGIN_MILLIS = 1940;
 
     private static final String HOLDER = "holder";
@@ -89,7 +93,10 @@ final class ServiceLease {
         failure = newFailure;
     }
 
-    /** Reads the row while this candidate does not hold the lease. Releases its last claim, if its daemon is known not to run. */
+    /**
+     * Reads the row while this candidate does not hold the lease. Releases its last claim, if its daemon is known not
+     * to run.
+     */
     void observe() throws IOException {
         commit(List.of());
         if (mayRelease && row.get(CLAIM).equals(claim) && !holder().isEmpty()) {
@@ -135,7 +142,10 @@ final class ServiceLease {
         return Optional.of(row.get(RUNNING)).filter(other -> !other.isEmpty() && !other.equals(name));
     }
 
-    /** Renews the lease, and records that all earlier holders have stopped. If the lease is then held, the daemon may start. */
+    /**
+     * Renews the lease, and records that all earlier holders have stopped. If the lease is then held, the daemon may
+     * start.
+     */
     void activate() throws IOException {
         renew(Map.of(RUNNING, name, LINE, line));
     }
@@ -153,7 +163,10 @@ final class ServiceLease {
         deadlineMillis = isRenewed ? sentMillis + holdMillis() : 0;
     }
 
-    /** Stops holding the lease. If the daemon and the address are known to be gone, {@link #observe} releases it. Otherwise it must expire. */
+    /**
+     * Stops holding the lease. If the daemon and the address are known to be gone, {@link #observe} releases it.
+     * Otherwise it must expire.
+     */
     void end(boolean isGone) {
         deadlineMillis = 0;
         mayRelease = isGone;

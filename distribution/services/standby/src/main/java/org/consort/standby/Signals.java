@@ -5,12 +5,18 @@ import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 
-/** Java has no standard way to handle a signal. The compiler warns about every direct use of the one that it has (JEP 260). */
+/**
+ * Java has no standard way to handle a signal. The compiler warns about every direct use of the one that it has (JEP
+ * 260).
+ */
 final class Signals {
 
     private Signals() {}
 
-    /** Runs the handler on another thread whenever this process gets the signal, unless it was started with the signal ignored. */
+    /**
+     * Runs the handler on another thread whenever this process gets the signal, unless it was started with the signal
+     * ignored.
+     */
     static void handle(String name, Runnable handler) {
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");

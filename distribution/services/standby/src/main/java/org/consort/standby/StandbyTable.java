@@ -16,8 +16,8 @@ import org.consort.commands.Json;
 import org.consort.commands.Problem;
 
 /**
- * The table of the standby services, through the API of one node. After an {@link IOException}, a request may or may not be executed, and can be
- * repeated. A {@link CommandException} needs an operator.
+ * The table of the standby services, through the API of one node. After an {@link IOException}, a request may or may
+ * not be executed, and can be repeated. A {@link CommandException} needs an operator.
  */
 final class StandbyTable {
 
@@ -56,8 +56,8 @@ final class StandbyTable {
     }
 
     /**
-     * The line of the group's history, which changes whenever acknowledged writes may have been lost. Empty until the node has joined, or has been
-     * joined: a node without its seeds or its disk may have founded a second group.
+     * The line of the group's history, which changes whenever acknowledged writes may have been lost. Empty until the
+     * node has joined, or has been joined: a node without its seeds or its disk may have founded a second group.
      */
     Optional<String> line() throws IOException {
         if (!(send("GET", "/" + group, Map.of()).get("view") instanceof Map<?, ?> view)) {

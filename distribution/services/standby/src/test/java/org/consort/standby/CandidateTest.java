@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real guards and daemons, which need Linux with PID namespaces. {@code .ci/outside standby} adds addresses and network faults. */
+/**
+ * Real guards and daemons, which need Linux with PID namespaces. {@code .ci/outside standby} adds addresses and network
+ * faults.
+ */
 @Tag("full")
 class CandidateTest {
 

@@ -58,7 +58,9 @@ class CrashReporterTest {
         }
     }
 
-    /** A service manager starts the node again at once. The reporter must hold neither its port nor its data directory. */
+    /**
+     * A service manager starts the node again at once. The reporter must hold neither its port nor its data directory.
+     */
     @Test
     void a_reporter_that_reaches_nobody_does_not_keep_its_node_from_starting() throws Exception {
         try (MultiHostGroup group = new MultiHostGroup(2, name -> List.of("-Dconsort.data=" + data.resolve(name)))) {

@@ -27,8 +27,8 @@ import org.consort.database.Key;
 import org.consort.database.KeyRange;
 
 /**
- * A member of a group. It writes one row after the other, and prints a line for each that is acknowledged. It answers each line on standard input with
- * a line, and ends when its input does.
+ * A member of a group. It writes one row after the other, and prints a line for each that is acknowledged. It answers
+ * each line on standard input with a line, and ends when its input does.
  */
 final class MemberProgram {
 

@@ -126,8 +126,8 @@ final class MultiHostGroup implements AutoCloseable {
     }
 
     /**
-     * Waits until the members whose processes run are one group that orders rows, and each of them has all rows that were ever acknowledged to any
-     * member.
+     * Waits until the members whose processes run are one group that orders rows, and each of them has all rows that
+     * were ever acknowledged to any member.
      */
     void awaitOneGroup() throws Exception {
         String active =

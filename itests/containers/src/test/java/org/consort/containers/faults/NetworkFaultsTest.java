@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Members on hosts of their own, whose network, power and processes fail while all of them write. Each test begins with a whole group and ends with
- * one, so the next test goes on with it. After a failure, the next test makes a new one.
+ * Members on hosts of their own, whose network, power and processes fail while all of them write. Each test begins with
+ * a whole group and ends with one, so the next test goes on with it. After a failure, the next test makes a new one.
  */
 @Tag("full")
 class NetworkFaultsTest {
@@ -37,7 +37,10 @@ class NetworkFaultsTest {
     @TempDir
     private static Path data;
 
-    /** Long enough for suspicions. TCP sends again 3 s after the cut, so the members reach each other soon after it ends. */
+    /**
+     * Long enough for suspicions. TCP sends again 3 s after the cut, so the members reach each other soon after it
+     * ends.
+     */
     private static final Duration CUT = Duration.ofMillis(2900);
 
     private static Optional<MultiHostGroup> shared = Optional.empty();

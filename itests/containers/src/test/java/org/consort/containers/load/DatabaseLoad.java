@@ -20,8 +20,9 @@ import org.consort.database.Watch;
 import org.consort.database.WatchListener;
 
 /**
- * A user's bundle: takes the database of the group {@code test} from the registry, as {@code @Reference(target = "(consort.group=test)")} does,
- * writes a row each time another is written, watches the table, and counts what happened.
+ * A user's bundle: takes the database of the group {@code test} from the registry, as {@code @Reference(target =
+ * "(consort.group=test)")} does, writes a row each time another is written, watches the table, and counts what
+ * happened.
  */
 public final class DatabaseLoad extends Load {
 

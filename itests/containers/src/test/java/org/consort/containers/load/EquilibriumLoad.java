@@ -14,8 +14,8 @@ import org.consort.equilibrium.Equilibrium;
 import org.consort.equilibrium.MaxMap;
 
 /**
- * A user's bundle: takes the agreements of the group {@code test} from the registry, as {@code @Reference(target = "(consort.group=test)")} does, and
- * raises its own number in one that all members share, without a pause.
+ * A user's bundle: takes the agreements of the group {@code test} from the registry, as {@code @Reference(target =
+ * "(consort.group=test)")} does, and raises its own number in one that all members share, without a pause.
  */
 public final class EquilibriumLoad extends Load {
 

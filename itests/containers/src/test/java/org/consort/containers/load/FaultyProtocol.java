@@ -17,7 +17,10 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 
-/** Offers the ring as the protocol {@code faulty}. A file {@code stall} in the home stops the running instance of member {@code a}; a file {@code throw} makes it throw. */
+/**
+ * Offers the ring as the protocol {@code faulty}. A file {@code stall} in the home stops the running instance of member
+ * {@code a}; a file {@code throw} makes it throw.
+ */
 public final class FaultyProtocol implements BundleActivator {
     @Override
     public void start(BundleContext context) throws InvalidSyntaxException {

@@ -37,7 +37,9 @@ public final class FrameworkProbe implements BundleActivator {
     @Override
     public void stop(BundleContext bundles) {}
 
-    /** A line for each bundle and each configuration. They come from the framework and Config Admin, not from Consort. */
+    /**
+     * A line for each bundle and each configuration. They come from the framework and Config Admin, not from Consort.
+     */
     public String inventory() throws IOException, InvalidSyntaxException {
         // A container starts its deferred bundles when it first needs them. Inventories are comparable only with them.
         for (ServiceReference<Runnable> deferred :

@@ -11,7 +11,10 @@ import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 
-/** A user's bundle that puts load on its group. A test controls it through a service with the property {@code test}, using only types of the JDK. */
+/**
+ * A user's bundle that puts load on its group. A test controls it through a service with the property {@code test},
+ * using only types of the JDK.
+ */
 public abstract class Load implements BundleActivator, Function<String, Map<String, String>> {
 
     /** The unsuccessful outcomes, by kind. */

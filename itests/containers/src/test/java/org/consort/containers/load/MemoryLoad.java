@@ -15,8 +15,9 @@ import org.consort.memory.RegionWatch;
 import org.consort.memory.Session;
 
 /**
- * A user's bundle: takes the shared memory of the group {@code test} from the registry, as {@code @Reference(target = "(consort.group=test)")} does,
- * adds to a number that all share, writes pairs that belong together with one session from its start to its end, watches, and counts what happened.
+ * A user's bundle: takes the shared memory of the group {@code test} from the registry, as {@code @Reference(target =
+ * "(consort.group=test)")} does, adds to a number that all share, writes pairs that belong together with one session
+ * from its start to its end, watches, and counts what happened.
  */
 public final class MemoryLoad extends Load {
 

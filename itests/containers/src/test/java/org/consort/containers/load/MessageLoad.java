@@ -19,8 +19,8 @@ import org.consort.control.Control;
 import org.consort.control.Decision;
 
 /**
- * A user's bundle: submits lines to the group as fast as a few at a time allow, and records the outcome of each. It holds the group and the model's
- * API for as long as the group is the same.
+ * A user's bundle: submits lines to the group as fast as a few at a time allow, and records the outcome of each. It
+ * holds the group and the model's API for as long as the group is the same.
  */
 public final class MessageLoad extends Load {
 

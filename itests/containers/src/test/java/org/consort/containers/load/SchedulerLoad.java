@@ -20,8 +20,8 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 
 /**
- * A user's bundle: takes the scheduler of the group {@code test} from the registry, and watches the scheduler's table for jobs that end a second
- * time, or in another way than before. Its interface for tests uses types of the JDK alone.
+ * A user's bundle: takes the scheduler of the group {@code test} from the registry, and watches the scheduler's table
+ * for jobs that end a second time, or in another way than before. Its interface for tests uses types of the JDK alone.
  */
 public final class SchedulerLoad implements BundleActivator, WatchListener, Function<String, Map<String, String>> {
 

@@ -15,9 +15,10 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceException;
 
 /**
- * A user's bundle: has two services replicated by their properties, one by each algorithm, takes their proxies from the registry as
- * {@code @Reference(target = "(service.imported=true)")} does, calls them all the time, and counts the results. In a home of the name {@code home2}
- * or with the header {@code Only-Calls}, it only calls. Its interface for tests uses types of the JDK, and is a command of the shell, too.
+ * A user's bundle: has two services replicated by their properties, one by each algorithm, takes their proxies from the
+ * registry as {@code @Reference(target = "(service.imported=true)")} does, calls them all the time, and counts the
+ * results. In a home of the name {@code home2} or with the header {@code Only-Calls}, it only calls. Its interface for
+ * tests uses types of the JDK, and is a command of the shell, too.
  */
 public final class ServiceLoad extends Load {
 

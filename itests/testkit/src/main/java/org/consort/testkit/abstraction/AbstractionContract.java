@@ -24,9 +24,9 @@ import org.consort.testkit.sim.SeededRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * The contract test suite for a model. Extend it, return the factory, and generate payloads. It tests that the state machine is
- * deterministic, that snapshots can be restored, that invalid snapshots are handled safely, and that the model keeps working when its
- * member rejoins. If the model supports handover, extend {@link HandoverContract} instead.
+ * The contract test suite for a model. Extend it, return the factory, and generate payloads. It tests that the state
+ * machine is deterministic, that snapshots can be restored, that invalid snapshots are handled safely, and that the
+ * model keeps working when its member rejoins. If the model supports handover, extend {@link HandoverContract} instead.
  */
 public abstract class AbstractionContract {
 
@@ -45,8 +45,8 @@ public abstract class AbstractionContract {
     }
 
     /**
-     * Registers a listener with the model, as a user would. The listener must be notified of the effects of each entry that
-     * {@link #payload} generates.
+     * Registers a listener with the model, as a user would. The listener must be notified of the effects of each entry
+     * that {@link #payload} generates.
      *
      * @param api the model's API object
      * @return false if the model has no listeners, which is the default
@@ -264,7 +264,10 @@ public abstract class AbstractionContract {
         assertNotNull(model.state());
     }
 
-    /** True if restore refuses the bytes in the one way that the contract allows; any other exception or error is passed on. */
+    /**
+     * True if restore refuses the bytes in the one way that the contract allows; any other exception or error is passed
+     * on.
+     */
     private boolean refuses(byte[] bytes) {
         try {
             model().restore(bytes);

@@ -9,7 +9,10 @@ import java.util.List;
 import org.consort.spi.model.Snapshot;
 import org.junit.jupiter.api.Test;
 
-/** The contract test suite for a model that {@linkplain org.consort.spi.model.StateMachine#supportsHandover supports handover}. */
+/**
+ * The contract test suite for a model that {@linkplain org.consort.spi.model.StateMachine#supportsHandover supports
+ * handover}.
+ */
 public abstract class HandoverContract extends AbstractionContract {
 
     @Test

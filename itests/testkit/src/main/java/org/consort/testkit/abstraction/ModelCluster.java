@@ -17,8 +17,9 @@ import org.consort.Receipt;
 import org.consort.View;
 
 /**
- * Members with one model that share a log, which a test advances by hand. There is no host, protocol or network. By default, all members that do not
- * lag apply an entry before the next one is ordered. A subclass creates the nodes, and calls {@link #start} in its constructor. Not thread-safe.
+ * Members with one model that share a log, which a test advances by hand. There is no host, protocol or network. By
+ * default, all members that do not lag apply an entry before the next one is ordered. A subclass creates the nodes, and
+ * calls {@link #start} in its constructor. Not thread-safe.
  *
  * @param <N> the type of the nodes
  */
@@ -191,7 +192,10 @@ public abstract class ModelCluster<N extends ClusterNode<?>> {
         submissions.add(submission);
     }
 
-    /** Called when the log has grown to this number of events. By default, the nodes that do not lag apply the new one at once. */
+    /**
+     * Called when the log has grown to this number of events. By default, the nodes that do not lag apply the new one
+     * at once.
+     */
     protected void appended(int events) {
         catchUp();
     }

@@ -12,7 +12,8 @@ import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachine;
 
 /**
- * One incarnation of a member in a test of a model: the model, its state machine, and the machine's context. Not thread-safe.
+ * One incarnation of a member in a test of a model: the model, its state machine, and the machine's context. Not
+ * thread-safe.
  *
  * @param <M> the type of the state machine
  */

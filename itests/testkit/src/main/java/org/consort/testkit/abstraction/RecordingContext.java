@@ -15,8 +15,9 @@ import org.consort.Receipt;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * The context of a state machine under test. It queues the machine's tasks, and the test runs them in the order that it chooses. By
- * default, submissions have no outcome until the incarnation ends, and answers to votes are dropped. Not thread-safe.
+ * The context of a state machine under test. It queues the machine's tasks, and the test runs them in the order that it
+ * chooses. By default, submissions have no outcome until the incarnation ends, and answers to votes are dropped. Not
+ * thread-safe.
  */
 public class RecordingContext implements StateMachineContext {
 
@@ -37,7 +38,10 @@ public class RecordingContext implements StateMachineContext {
         this.group = group;
     }
 
-    /** Ends the machine's incarnation. From then on, the context rejects submissions and drops tasks as the host's context does. */
+    /**
+     * Ends the machine's incarnation. From then on, the context rejects submissions and drops tasks as the host's
+     * context does.
+     */
     public void end() {
         over = true;
         tasks.clear();
@@ -54,7 +58,9 @@ public class RecordingContext implements StateMachineContext {
         return over;
     }
 
-    /** Runs queued tasks until none is left: first those for the group's thread, then those for workers, then callbacks. */
+    /**
+     * Runs queued tasks until none is left: first those for the group's thread, then those for workers, then callbacks.
+     */
     public void settle() {
         while (isBusy()) {
             List<Runnable> next = !tasks.isEmpty() ? tasks : !work.isEmpty() ? work : callbacks;

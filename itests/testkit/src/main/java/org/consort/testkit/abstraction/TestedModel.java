@@ -48,7 +48,9 @@ final class TestedModel {
         return new View(9, number, index, View.Policy.MAJORITY, List.of(), members, list);
     }
 
-    /** The oldest member of the view in the first incarnation; in each later one, another member, which is in no view. */
+    /**
+     * The oldest member of the view in the first incarnation; in each later one, another member, which is in no view.
+     */
     private MemberId self() {
         return new MemberId(VIEW.oldest().name(), Math.max(1, incarnations));
     }
@@ -65,7 +67,10 @@ final class TestedModel {
         return this;
     }
 
-    /** Applies a first view with only this incarnation. Until a machine is in the view, it must assume that it is replaying the log. */
+    /**
+     * Applies a first view with only this incarnation. Until a machine is in the view, it must assume that it is
+     * replaying the log.
+     */
     void found() {
         machine()
                 .viewChanged(new View(

@@ -21,7 +21,9 @@ public final class UpdatableApi<T> {
                 .orElseThrow(() -> new IllegalArgumentException(type.getName() + " is not an interface"));
     }
 
-    /** Returns an API that answers with these results, by method name, and rejects all other calls with {@code BUSY}. */
+    /**
+     * Returns an API that answers with these results, by method name, and rejects all other calls with {@code BUSY}.
+     */
     public static <T> T detached(Class<T> type, Map<String, Object> results) {
         UpdatableApi<T> api = new UpdatableApi<>(type, new Object());
         api.detach(results);

@@ -1,6 +1,7 @@
 /**
  * The contract test suite for {@link org.consort.spi.model.StateMachine}. Extend
- * {@link org.consort.testkit.abstraction.AbstractionContract}, provide the factory and the payloads, and run it with JUnit.
+ * {@link org.consort.testkit.abstraction.AbstractionContract}, provide the factory and the payloads, and run it with
+ * JUnit.
  */
 @Export
 @Version("0.1.0")

@@ -7,8 +7,8 @@ import org.consort.Outcome;
 import org.consort.View;
 
 /**
- * Checks that a durable group never overwrites an acknowledged submission: no later view has the same or a lower log index. The check does
- * not apply if an operator has forced the group in the meantime.
+ * Checks that a durable group never overwrites an acknowledged submission: no later view has the same or a lower log
+ * index. The check does not apply if an operator has forced the group in the meantime.
  */
 public final class AcknowledgedStays implements Property {
 

@@ -13,13 +13,13 @@ import org.consort.View;
 import org.consort.testkit.check.ViewSegment.ViewId;
 
 /**
- * Checks that no acknowledged submission is lost if only a minority of a view dies before the next view. Every member must have the
- * submission in its state at the end of the run, whichever line it is on and however it got its state. In a durable group, any number of
- * members may die.
+ * Checks that no acknowledged submission is lost if only a minority of a view dies before the next view. Every member
+ * must have the submission in its state at the end of the run, whichever line it is on and however it got its state. In
+ * a durable group, any number of members may die.
  *
- * <p>A group can't weaken this guarantee by shrinking. For this check, a view replaces the previous one only if the members that stay
- * outnumber the live members that it excludes. There is no guarantee if an operator lets two sides continue, by force or with the policy
- * {@code last-survivor}.
+ * <p>A group can't weaken this guarantee by shrinking. For this check, a view replaces the previous one only if the
+ * members that stay outnumber the live members that it excludes. There is no guarantee if an operator lets two sides
+ * continue, by force or with the policy {@code last-survivor}.
  */
 public final class AcknowledgedSurvives implements Property {
 
@@ -52,7 +52,10 @@ public final class AcknowledgedSurvives implements Property {
         return Optional.empty();
     }
 
-    /** True if a group that is not durable may have lost its state, because at least half of its last view has died or left. */
+    /**
+     * True if a group that is not durable may have lost its state, because at least half of its last view has died or
+     * left.
+     */
     public static boolean permitsLoss(History history) {
         Deaths deaths = new Deaths();
         history.events().forEach(deaths::take);

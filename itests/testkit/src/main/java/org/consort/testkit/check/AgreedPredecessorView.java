@@ -7,8 +7,8 @@ import org.consort.View;
 import org.consort.testkit.check.ViewSegment.ViewId;
 
 /**
- * Checks that all processes that install a view come from the same previous view, whose number is one less. Views with the same ID must be
- * equal.
+ * Checks that all processes that install a view come from the same previous view, whose number is one less. Views with
+ * the same ID must be equal.
  */
 public final class AgreedPredecessorView implements Property {
 

@@ -3,8 +3,8 @@ package org.consort.testkit.check;
 import java.util.Optional;
 
 /**
- * Checks approximate agreement on a number. Every value must be between the lowest and the highest proposal (validity), and the final
- * values must be within ε of each other. Record events in time order, from one thread.
+ * Checks approximate agreement on a number. Every value must be between the lowest and the highest proposal (validity),
+ * and the final values must be within ε of each other. Record events in time order, from one thread.
  */
 public final class ApproximateAgreement {
 

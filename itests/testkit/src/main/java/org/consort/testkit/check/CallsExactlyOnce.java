@@ -10,9 +10,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Checks the calls of a replicated service that appends to a list. An acknowledged call must appear exactly once in every later read, at
- * the position that was returned to its caller. A call with an unknown outcome appears at most once, and a call that was not executed never
- * appears. All reads must be prefixes of one list, unless the service lost its state and was founded again. Not thread-safe.
+ * Checks the calls of a replicated service that appends to a list. An acknowledged call must appear exactly once in
+ * every later read, at the position that was returned to its caller. A call with an unknown outcome appears at most
+ * once, and a call that was not executed never appears. All reads must be prefixes of one list, unless the service lost
+ * its state and was founded again. Not thread-safe.
  */
 public final class CallsExactlyOnce {
 

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Checks that an average ends as exactly the mean of the last proposals of the view's members, each counted once. A proposal is ignored if
- * it differs from the previous one by no more than the agreement's ε. Not thread-safe.
+ * Checks that an average ends as exactly the mean of the last proposals of the view's members, each counted once. A
+ * proposal is ignored if it differs from the previous one by no more than the agreement's ε. Not thread-safe.
  */
 public final class ExactMean {
 

@@ -6,7 +6,9 @@ import java.util.Optional;
 import org.consort.Delivery;
 import org.consort.MemberId;
 
-/** Checks that epochs never decrease, and that each submission is in the log in only one epoch, the same at all members. */
+/**
+ * Checks that epochs never decrease, and that each submission is in the log in only one epoch, the same at all members.
+ */
 public final class ExactlyOnceAcrossEpochs implements Property {
 
     @Override

@@ -10,8 +10,8 @@ import org.consort.MemberId;
 import org.consort.Outcome;
 
 /**
- * Checks that each process delivers the submissions of one sender and level in the order of submission. Only rejected submissions may be
- * missing from the log.
+ * Checks that each process delivers the submissions of one sender and level in the order of submission. Only rejected
+ * submissions may be missing from the log.
  */
 public final class FifoPerSender implements Property {
 

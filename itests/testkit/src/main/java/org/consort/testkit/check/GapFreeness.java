@@ -9,8 +9,8 @@ import org.consort.Delivery;
 import org.consort.MemberId;
 
 /**
- * Checks that each process delivers the log without gaps. If all entries are recorded, indexes must be consecutive. Otherwise they must
- * increase, and no process may skip an entry that another process on its line delivered.
+ * Checks that each process delivers the log without gaps. If all entries are recorded, indexes must be consecutive.
+ * Otherwise they must increase, and no process may skip an entry that another process on its line delivered.
  */
 public final class GapFreeness implements Property {
 

@@ -16,11 +16,12 @@ public final class History {
     /**
      * What the run allows.
      *
-     * @param consecutive true if every entry of the log was recorded, so that indexes have no gap; false if the log has entries that the
-     *     recorder does not see
+     * @param consecutive true if every entry of the log was recorded, so that indexes have no gap; false if the log has
+     *     entries that the recorder does not see
      * @param divergent true if two lines may continue side by side: last-survivor policy under a partition
      * @param durable true if the group keeps its log on disk
-     * @param everyMemberVotes true if each member of a view has a vote on the next one; false if the protocol chooses the voters
+     * @param everyMemberVotes true if each member of a view has a vote on the next one; false if the protocol chooses
+     *     the voters
      */
     public record Rules(boolean consecutive, boolean divergent, boolean durable, boolean everyMemberVotes) {
 
@@ -49,8 +50,8 @@ public final class History {
     }
 
     /**
-     * True if two lines may differ: the rules allow it, or the group continued from the remaining copies of its state, which
-     * {@link RemainingCopiesContinue} checks.
+     * True if two lines may differ: the rules allow it, or the group continued from the remaining copies of its state,
+     * which {@link RemainingCopiesContinue} checks.
      */
     public boolean isDivergent() {
         return rules.divergent() || lines.size() > 1;
@@ -73,9 +74,10 @@ public final class History {
     }
 
     /**
-     * Returns the history up to the point at which the group continued on a new line, or empty if it never did. In that part, processes
-     * must not diverge unless the rules allow it. The first member to continue delivers the entries that it had accepted. These deliveries
-     * belong to the new line, and no event of another process comes between them.
+     * Returns the history up to the point at which the group continued on a new line, or empty if it never did. In that
+     * part, processes must not diverge unless the rules allow it. The first member to continue delivers the entries
+     * that it had accepted. These deliveries belong to the new line, and no event of another process comes between
+     * them.
      */
     Optional<History> beforeNewLine() {
         if (newLineAt < 0 || rules.divergent()) {

@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Checks lattice agreement (Faleiro et al. 2012). Of any two learned values, one must contain the other (comparability). A learned value
- * may contain only what was proposed before (validity). Values are maps from names to numbers, and a greater number contains a smaller one.
- * Record events in time order, from one thread.
+ * Checks lattice agreement (Faleiro et al. 2012). Of any two learned values, one must contain the other
+ * (comparability). A learned value may contain only what was proposed before (validity). Values are maps from names to
+ * numbers, and a greater number contains a smaller one. Record events in time order, from one thread.
  */
 public final class LatticeAgreement {
 

@@ -9,8 +9,8 @@ import org.consort.Delivery;
 import org.consort.MemberId;
 
 /**
- * Checks that reads respect real-time order. When a read is granted, the member must have delivered everything that any member had
- * delivered when the read was requested.
+ * Checks that reads respect real-time order. When a read is granted, the member must have delivered everything that any
+ * member had delivered when the read was requested.
  */
 public final class Linearizability implements Property {
 

@@ -3,8 +3,8 @@ package org.consort.testkit.check;
 import java.util.Optional;
 
 /**
- * Checks that the group recovers after the last fault. All live members must form one view and deliver their submissions, unless the policy
- * requires them to block.
+ * Checks that the group recovers after the last fault. All live members must form one view and deliver their
+ * submissions, unless the policy requires them to block.
  */
 public final class Liveness implements Property {
 

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Checks fencing: only the current holder of an exclusive lock writes to what the lock protects, however long a previous holder was paused.
- * No write may follow the grant of a later token in the log. Not thread-safe.
+ * Checks fencing: only the current holder of an exclusive lock writes to what the lock protects, however long a
+ * previous holder was paused. No write may follow the grant of a later token in the log. Not thread-safe.
  */
 public final class LockSafety {
 

@@ -9,9 +9,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Checks that all members see the writes to shared memory in one order. A plain read sees whole entries and never returns to an older
- * state. This is sequential consistency, except that a session sees its own writes early. An operation in the log sees all earlier entries,
- * and ordered operations are linearizable. Each cell starts at 0, and the test must not write the same value to it twice.
+ * Checks that all members see the writes to shared memory in one order. A plain read sees whole entries and never
+ * returns to an older state. This is sequential consistency, except that a session sees its own writes early. An
+ * operation in the log sees all earlier entries, and ordered operations are linearizable. Each cell starts at 0, and
+ * the test must not write the same value to it twice.
  *
  * <p>Record events in time order, with one shared clock, from one thread.
  */

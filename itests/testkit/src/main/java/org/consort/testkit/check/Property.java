@@ -33,8 +33,8 @@ public interface Property {
     }
 
     /**
-     * Returns the first violation of any property, prefixed with the property's name. The history before a new line is also checked
-     * separately.
+     * Returns the first violation of any property, prefixed with the property's name. The history before a new line is
+     * also checked separately.
      */
     static Optional<String> firstViolation(History history) {
         Optional<String> before = history.beforeNewLine().flatMap(Property::firstViolation);

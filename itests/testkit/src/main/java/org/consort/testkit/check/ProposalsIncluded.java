@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Checks that each member's final value contains every proposal of every live member (inclusion). Values are maps from names to numbers,
- * and a greater number contains a smaller one. Not thread-safe.
+ * Checks that each member's final value contains every proposal of every live member (inclusion). Values are maps from
+ * names to numbers, and a greater number contains a smaller one. Not thread-safe.
  */
 public final class ProposalsIncluded {
 

@@ -12,12 +12,13 @@ import org.consort.MemberId;
 import org.consort.View;
 
 /**
- * Checks when a blocked group may start a new line without an operator. At least half of its last view must have ended, and no live member
- * may be in a later view than the member that continues. Only then may the new line differ from what the dead members delivered.
+ * Checks when a blocked group may start a new line without an operator. At least half of its last view must have ended,
+ * and no live member may be in a later view than the member that continues. Only then may the new line differ from what
+ * the dead members delivered.
  *
- * <p>If fewer members have ended, no delivered entry may be lost. This case arises when a protocol changes its voters in two steps, and
- * some new voters die before they confirm the first step. The protocol is then stuck although a majority is alive. All live members take
- * part in the recovery, and one of them has every entry that a majority had.
+ * <p>If fewer members have ended, no delivered entry may be lost. This case arises when a protocol changes its voters
+ * in two steps, and some new voters die before they confirm the first step. The protocol is then stuck although a
+ * majority is alive. All live members take part in the recovery, and one of them has every entry that a majority had.
  */
 public final class RemainingCopiesContinue implements Property {
 
@@ -59,8 +60,8 @@ public final class RemainingCopiesContinue implements Property {
     }
 
     /**
-     * The view in which a member continues alone. The member first installs the views that it held undelivered. It
-     * does that in the same step, so no event of another process comes in between.
+     * The view in which a member continues alone. The member first installs the views that it held undelivered. It does
+     * that in the same step, so no event of another process comes in between.
      */
     private static Optional<View> viewAlone(List<Event> step, long line) {
         return step.stream()

@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.consort.Delivery;
 
-/** Checks that the state at an index is the same whether a process applied the log or received the state by state transfer. */
+/**
+ * Checks that the state at an index is the same whether a process applied the log or received the state by state
+ * transfer.
+ */
 public final class TransferEqualsReplay implements Property {
 
     @Override

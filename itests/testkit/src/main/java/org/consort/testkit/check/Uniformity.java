@@ -11,9 +11,10 @@ import org.consort.MemberId;
 import org.consort.testkit.check.ViewSegment.ViewId;
 
 /**
- * Checks uniform delivery. If any member delivers an atomic message in a view, every member of the next view must deliver it before that
- * view. This applies even if the first member crashes immediately afterwards. A reliable message has the same guarantee if a member of the
- * next view delivered it. At the end of a run, the guarantee also covers every live member of the last view.
+ * Checks uniform delivery. If any member delivers an atomic message in a view, every member of the next view must
+ * deliver it before that view. This applies even if the first member crashes immediately afterwards. A reliable message
+ * has the same guarantee if a member of the next view delivered it. At the end of a run, the guarantee also covers
+ * every live member of the last view.
  */
 public final class Uniformity implements Property {
 

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Checks that all listeners of the same range receive the same events in the same order. A listener may miss events only if it is notified
- * of the gap. Not thread-safe.
+ * Checks that all listeners of the same range receive the same events in the same order. A listener may miss events
+ * only if it is notified of the gap. Not thread-safe.
  */
 public final class WatchCompleteness {
 
@@ -26,7 +26,10 @@ public final class WatchCompleteness {
             all.add(new Notification(revision, revision, what));
         }
 
-        /** Records a notification that the listener missed the revisions after {@code after}, up to and including {@code to}. */
+        /**
+         * Records a notification that the listener missed the revisions after {@code after}, up to and including
+         * {@code to}.
+         */
         public void compacted(long after, long to) {
             all.add(new Notification(after + 1, to, ""));
         }

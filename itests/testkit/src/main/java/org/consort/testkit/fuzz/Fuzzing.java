@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Coverage-guided fuzzing by Jazzer, which has to be on the class path, in a separate process: inputs that reach code that no others did are kept and
- * changed further. The tests run it briefly; {@code -Dconsort.fuzz=SECONDS} makes it longer.
+ * Coverage-guided fuzzing by Jazzer, which has to be on the class path, in a separate process: inputs that reach code
+ * that no others did are kept and changed further. The tests run it briefly; {@code -Dconsort.fuzz=SECONDS} makes it
+ * longer.
  */
 public final class Fuzzing {
 

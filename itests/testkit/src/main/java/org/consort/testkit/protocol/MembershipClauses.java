@@ -117,7 +117,10 @@ abstract class MembershipClauses extends MachineClauses {
         }
     }
 
-    /** The smallest group that crashes may leave, one after the other. It is 2 for a protocol that always needs a majority. */
+    /**
+     * The smallest group that crashes may leave, one after the other. It is 2 for a protocol that always needs a
+     * majority.
+     */
     protected int fewestSurvivors() {
         return 1;
     }
@@ -163,7 +166,10 @@ abstract class MembershipClauses extends MachineClauses {
         pass(sim);
     }
 
-    /** Each side suspects the other for a while after the network heals: that must not leave the state with a few members. */
+    /**
+     * Each side suspects the other for a while after the network heals: that must not leave the state with a few
+     * members.
+     */
     @Test
     protected void a_partition_that_heals_leaves_no_view_of_a_few() {
         for (int seed = 1; seed <= (isRealTime() ? 1 : Seeds.scaled(10)); seed++) {
@@ -293,7 +299,10 @@ abstract class MembershipClauses extends MachineClauses {
                 () -> "a checker reports that the group split into two lines: " + violation);
     }
 
-    /** Whether wrong evidence of deaths can make this protocol continue twice. It can't if the protocol asks which deaths were in contact. */
+    /**
+     * Whether wrong evidence of deaths can make this protocol continue twice. It can't if the protocol asks which
+     * deaths were in contact.
+     */
     protected boolean isSplitByFalseEvidence() {
         return false;
     }
@@ -303,7 +312,10 @@ abstract class MembershipClauses extends MachineClauses {
         return 3;
     }
 
-    /** The false evidence that makes two lines of a group of {@link #falseEvidenceGroupSize} whose oldest member is cut off. */
+    /**
+     * The false evidence that makes two lines of a group of {@link #falseEvidenceGroupSize} whose oldest member is cut
+     * off.
+     */
     protected List<Fault.FalseEvidence> falseEvidence() {
         return List.of(new Fault.FalseEvidence("a", "b"), new Fault.FalseEvidence("a", "c"));
     }

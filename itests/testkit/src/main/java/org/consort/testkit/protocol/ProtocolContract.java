@@ -24,14 +24,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The contract test suite for a protocol. Extend it and return the factory. It tests every guarantee of
- * {@link org.consort.spi.protocol.Protocol} with examples, with fixed and random seeds, and with a crash at every step of a view change.
+ * {@link org.consort.spi.protocol.Protocol} with examples, with fixed and random seeds, and with a crash at every step
+ * of a view change.
  *
- * <p>System properties: {@code consort.scale} multiplies the 300 fixed and 100 fresh {@linkplain Seeds seeds}; below 1, it also selects that
- * share of the crash points. {@code consort.seed} is one seed to replay. {@code golden.update=true} rewrites the transcripts.
- * The test with fresh seeds has the JUnit tag {@code full}.
+ * <p>System properties: {@code consort.scale} multiplies the 300 fixed and 100 fresh {@linkplain Seeds seeds}; below 1,
+ * it also selects that share of the crash points. {@code consort.seed} is one seed to replay.
+ * {@code golden.update=true} rewrites the transcripts. The test with fresh seeds has the JUnit tag {@code full}.
  *
- * <p>A protocol that is not {@linkplain org.consort.spi.protocol.ProtocolFactory#isDeterministic deterministic} runs in real time, with the same
- * faults and checkers, but with 12 fixed and 4 fresh seeds. The suite skips the tests that need virtual time, and prints them with the reasons.
+ * <p>A protocol that is not {@linkplain org.consort.spi.protocol.ProtocolFactory#isDeterministic deterministic} runs in
+ * real time, with the same faults and checkers, but with 12 fixed and 4 fresh seeds. The suite skips the tests that
+ * need virtual time, and prints them with the reasons.
  */
 public abstract class ProtocolContract extends MembershipClauses {
 

@@ -43,7 +43,10 @@ abstract class ProtocolSuite {
     /** Creates the machines to be tested. */
     protected abstract ProtocolFactory factory();
 
-    /** Generates settings for a random schedule: whatever is valid for that many members under that policy. None by default. */
+    /**
+     * Generates settings for a random schedule: whatever is valid for that many members under that policy. None by
+     * default.
+     */
     protected Map<String, String> settings(SeededRandom random, int members, View.Policy policy) {
         return Map.of();
     }
@@ -128,7 +131,10 @@ abstract class ProtocolSuite {
         sim.until(sim.clock().nowNanos() + millis * VirtualClock.MILLI, () -> false);
     }
 
-    /** Runs for this long, and asserts a condition. In real time the limit is not checked, and the run ends as soon as the condition holds. */
+    /**
+     * Runs for this long, and asserts a condition. In real time the limit is not checked, and the run ends as soon as
+     * the condition holds.
+     */
     static void expectWithin(ProtocolSim sim, long millis, String what, BooleanSupplier condition) {
         if (sim.isRealTime()) {
             sim.until(sim.clock().nowNanos() + millis * VirtualClock.MILLI + REAL_TIME_SLACK_NANOS, condition);

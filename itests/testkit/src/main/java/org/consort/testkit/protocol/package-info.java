@@ -1,6 +1,6 @@
 /**
- * The contract test suite for {@link org.consort.spi.protocol.Protocol}. Extend {@link org.consort.testkit.protocol.ProtocolContract},
- * provide the factory, and run it with JUnit.
+ * The contract test suite for {@link org.consort.spi.protocol.Protocol}. Extend
+ * {@link org.consort.testkit.protocol.ProtocolContract}, provide the factory, and run it with JUnit.
  */
 @Export
 @Version("0.1.0")

@@ -58,7 +58,9 @@ public interface Application {
         return MemoryShare.NOMINAL_HEAP_BYTES;
     }
 
-    /** Whether the test chooses the voters of a durable group. If not, a simulated operator gives every member a vote. */
+    /**
+     * Whether the test chooses the voters of a durable group. If not, a simulated operator gives every member a vote.
+     */
     default boolean changesVoters() {
         return false;
     }
@@ -66,7 +68,10 @@ public interface Application {
     /** All faults have ended. */
     default void healed() {}
 
-    /** Whether the run may end. Once the nodes are quiescent, the simulator asks repeatedly, for up to a minute of virtual time. */
+    /**
+     * Whether the run may end. Once the nodes are quiescent, the simulator asks repeatedly, for up to a minute of
+     * virtual time.
+     */
     default boolean isQuiescent() {
         return true;
     }

@@ -4,9 +4,9 @@ import java.util.List;
 import org.consort.View;
 
 /**
- * Requires a group to continue down to its last member, if the survivors were in contact with each dead member until it died. Under the
- * static policy, they may stall if too few of the configured nodes are left. Under the majority policy, they may stall if they had lost
- * contact with dead members that could have formed a majority.
+ * Requires a group to continue down to its last member, if the survivors were in contact with each dead member until it
+ * died. Under the static policy, they may stall if too few of the configured nodes are left. Under the majority policy,
+ * they may stall if they had lost contact with dead members that could have formed a majority.
  */
 public final class ByContact implements SurvivalPolicy {
 

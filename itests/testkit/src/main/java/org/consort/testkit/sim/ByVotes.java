@@ -6,11 +6,12 @@ import java.util.Map;
 import org.consort.View;
 
 /**
- * Requires a group to continue while a quorum of its voters is alive. A quorum is more than half of the voters. Exactly half is enough if
- * every death can be proven and the policy is not static.
+ * Requires a group to continue while a quorum of its voters is alive. A quorum is more than half of the voters. Exactly
+ * half is enough if every death can be proven and the policy is not static.
  *
- * <p>The voters are read from the statistics of the member with the longest log. {@code TYPE.voters} lists their identities, separated by
- * commas; a bar separates the two halves of a joint configuration. {@code TYPE.last} is the end of the log, as {@code term.position}.
+ * <p>The voters are read from the statistics of the member with the longest log. {@code TYPE.voters} lists their
+ * identities, separated by commas; a bar separates the two halves of a joint configuration. {@code TYPE.last} is the
+ * end of the log, as {@code term.position}.
  *
  * @param type the protocol's type
  * @param isProven true if every death can be proven after the last fault

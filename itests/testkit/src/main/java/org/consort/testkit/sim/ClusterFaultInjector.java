@@ -65,7 +65,10 @@ final class ClusterFaultInjector {
         to.process().channels().forEach(channel -> channel.prove(dead.self(), CrashEvidence.PORT_CLOSED));
     }
 
-    /** Closes a port that neither node uses. On a transport that one of them is about to move to, it would be false evidence. */
+    /**
+     * Closes a port that neither node uses. On a transport that one of them is about to move to, it would be false
+     * evidence.
+     */
     private void proveStale(SimNode to, SimNode dead) {
         to.process().channels().forEach(channel -> {
             if (isUnusedBy(to, channel.path()) && isUnusedBy(dead, channel.path())) {
@@ -270,7 +273,9 @@ final class ClusterFaultInjector {
         sim.allowFalseSuspicion();
     }
 
-    /** Crashes a node, unless it would be the last one with the group's state: losing that is no fault of the protocol. */
+    /**
+     * Crashes a node, unless it would be the last one with the group's state: losing that is no fault of the protocol.
+     */
     private void crash(String who, boolean evident, long restartMillis) {
         if (sim.plan().durable()) {
             with(who, node -> kill(node, !evident, evident, restartMillis));
@@ -297,7 +302,10 @@ final class ClusterFaultInjector {
         });
     }
 
-    /** A member that was bypassed lacks acknowledged entries. So it waits for a dead member, even for one that was about to leave. */
+    /**
+     * A member that was bypassed lacks acknowledged entries. So it waits for a dead member, even for one that was about
+     * to leave.
+     */
     private boolean isAwaited(SimNode dead) {
         return sim.alive().stream()
                 .anyMatch(node -> node.group().state() == Group.State.BLOCKED
@@ -310,7 +318,9 @@ final class ClusterFaultInjector {
         }
     }
 
-    /** Other members that have all that this node has, or may continue without it; not those that it has left behind. */
+    /**
+     * Other members that have all that this node has, or may continue without it; not those that it has left behind.
+     */
     private long othersWithState(SimNode node) {
         return sim.alive().stream()
                 .filter(n -> n != node && n.isActive() && !n.isLeaving() && !hasLeftBehind(node, n))

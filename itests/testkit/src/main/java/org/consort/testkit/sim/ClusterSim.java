@@ -30,8 +30,8 @@ import org.consort.testkit.check.History;
 import org.consort.testkit.check.Property;
 
 /**
- * Simulates complete nodes through one schedule, and checks every property. The host, the protocol and the models are real; the network and
- * the clock are simulated. The same schedule always gives the same run.
+ * Simulates complete nodes through one schedule, and checks every property. The host, the protocol and the models are
+ * real; the network and the clock are simulated. The same schedule always gives the same run.
  */
 public final class ClusterSim {
 
@@ -49,7 +49,10 @@ public final class ClusterSim {
         COMPLETE,
         /** The first node, followed by some of the others. */
         PARTIAL,
-        /** Each node has its own order. Some list themselves first, and then all others; the rest have only the first node in common. */
+        /**
+         * Each node has its own order. Some list themselves first, and then all others; the rest have only the first
+         * node in common.
+         */
         CONTRADICTORY
     }
 
@@ -353,7 +356,10 @@ public final class ClusterSim {
         }
     }
 
-    /** Starts another process with the name and the data directory of a node, at another address. It finds the directory locked. Empty if one runs already. */
+    /**
+     * Starts another process with the name and the data directory of a node, at another address. It finds the directory
+     * locked. Empty if one runs already.
+     */
     Optional<SimProcess> startSecond(String name) {
         if (context.process(name + "2").filter(SimProcess::runs).isPresent()) {
             return Optional.empty();
@@ -473,7 +479,10 @@ public final class ClusterSim {
         context.trace.add(context.clock.nowNanos(), event::toString);
     }
 
-    /** An ejected member calls {@code Protocol.leave} and discards its state, like one that its user has told to leave. So it is not silent. */
+    /**
+     * An ejected member calls {@code Protocol.leave} and discards its state, like one that its user has told to leave.
+     * So it is not silent.
+     */
     private void recordEjected(View next) {
         for (SimNode node : running()) {
             if (!next.contains(node.group().self()) && ConsortNode.isLeavingToRejoin(node.group())) {

@@ -6,8 +6,8 @@ import java.util.Map;
 import org.consort.spi.protocol.ProtocolFactory;
 
 /**
- * Enumerates the crash points of a view change. It counts the frames that each member sends, and generates schedules in which one or two
- * members die immediately before or after a send.
+ * Enumerates the crash points of a view change. It counts the frames that each member sends, and generates schedules in
+ * which one or two members die immediately before or after a send.
  */
 public final class CrashPoints {
 

@@ -16,8 +16,8 @@ public sealed interface Fault {
     record Crash(String who, boolean evident, long restartMillis) implements Fault {}
 
     /**
-     * A process dies, even if it has the last copy of the state. The group's state may be lost, but an older state must not replace it.
-     * Bare machines ignore it.
+     * A process dies, even if it has the last copy of the state. The group's state may be lost, but an older state must
+     * not replace it. Bare machines ignore it.
      *
      * @param power true if the machine loses power, false if only the process is killed
      * @param disk what happens to its disk; not {@link DiskFate#COPIED}
@@ -37,7 +37,10 @@ public sealed interface Fault {
     /** The network is partitioned into two sides. */
     record Split(Set<String> side, long millis) implements Fault {}
 
-    /** A firewall resets all connections from and to a node, so that each side finds the other's ports closed. Bare machines ignore it. */
+    /**
+     * A firewall resets all connections from and to a node, so that each side finds the other's ports closed. Bare
+     * machines ignore it.
+     */
     record Firewall(String who, long millis) implements Fault {}
 
     /** A firewall drops new connections to a node, which can still connect to the others. Bare machines ignore it. */
@@ -62,14 +65,18 @@ public sealed interface Fault {
     record FalseEvidence(String who, String whom) implements Fault {}
 
     /**
-     * A live process's port is closed on transports that the group does not use, which must not count as a crash. Bare machines ignore it.
+     * A live process's port is closed on transports that the group does not use, which must not count as a crash. Bare
+     * machines ignore it.
      */
     record StaleEvidence(String who, String whom) implements Fault {}
 
     /** A process's clock jumps forward. */
     record ClockJump(String who, long millis) implements Fault {}
 
-    /** The wall clock of a node's machine is set back, and remains wrong when the node restarts. Bare machines ignore it. */
+    /**
+     * The wall clock of a node's machine is set back, and remains wrong when the node restarts. Bare machines ignore
+     * it.
+     */
     record ClockSetBack(String who, long millis) implements Fault {}
 
     /** A new node joins, or one that left or crashed comes back. */
@@ -78,19 +85,23 @@ public sealed interface Fault {
     /** A node proposes another stack to the group. Bare machines ignore it. */
     record ChangeStack(String who, ProtocolStack stack) implements Fault {}
 
-    /** An operator forces the group to continue with another stack and the members that this node can reach. Bare machines ignore it. */
+    /**
+     * An operator forces the group to continue with another stack and the members that this node can reach. Bare
+     * machines ignore it.
+     */
     record Force(String who, ProtocolStack stack, org.consort.Force how) implements Fault {}
     /**
      * All processes die at once, and start again one after the other.
      *
-     * @param power true for a power failure, so that disks lose what is not stable; false if only the processes are killed
+     * @param power true for a power failure, so that disks lose what is not stable; false if only the processes are
+     *     killed
      * @param restartMillis the maximum time until a node restarts
      */
     record KillAll(boolean power, long restartMillis) implements Fault {}
 
     /**
-     * The largest possible minority of the newest view dies at once, counting members that are already down. Members that have the group's
-     * state die first. Bare machines ignore it.
+     * The largest possible minority of the newest view dies at once, counting members that are already down. Members
+     * that have the group's state die first. Bare machines ignore it.
      *
      * @param evident true if only the processes die; false if the machines lose their power
      * @param disk what happens to their disks
@@ -99,8 +110,8 @@ public sealed interface Fault {
     record CrashMinority(boolean evident, DiskFate disk, long restartMillis) implements Fault {}
 
     /**
-     * Waits for a view that excludes a running node, and then kills members of that view, up to a minority of all nodes. Bare machines
-     * ignore it.
+     * Waits for a view that excludes a running node, and then kills members of that view, up to a minority of all
+     * nodes. Bare machines ignore it.
      *
      * @param evident true if only the processes die; false if the machines lose their power
      * @param delayMillis time between the view and the kills
@@ -144,7 +155,10 @@ public sealed interface Fault {
     /** For a time, a node needs {@code eachMillis} to write a snapshot of its log, as if the state were large. */
     record SnapshotsSlow(String who, long eachMillis, long millis) implements Fault {}
 
-    /** The {@linkplain DiskImage images} of these nodes start at other addresses, with each other as seeds. What they do is not part of the history. */
+    /**
+     * The {@linkplain DiskImage images} of these nodes start at other addresses, with each other as seeds. What they do
+     * is not part of the history.
+     */
     record StartCopies(List<String> nodes) implements Fault {}
 
     /** A node's disk fails to sync files this many times. */

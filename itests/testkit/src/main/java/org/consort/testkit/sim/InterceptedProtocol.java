@@ -16,7 +16,8 @@ import org.consort.spi.protocol.ProtocolFactory;
  *
  * @param type under which it is installed
  * @param real the protocol that does the work
- * @param before gets the names of the node and the method, on the group's thread. The node is empty for {@code validate}
+ * @param before gets the names of the node and the method, on the group's thread. The node is empty for
+ *     {@code validate}
  */
 public record InterceptedProtocol(String type, ProtocolFactory real, BiConsumer<String, String> before)
         implements ProtocolFactory {

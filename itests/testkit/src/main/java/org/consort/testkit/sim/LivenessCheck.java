@@ -94,8 +94,9 @@ final class LivenessCheck {
     }
 
     /**
-     * Whether any submission was acknowledged that survives the death of its sender. A group may be founded again if all who knew its log have died or been excluded, or if their ports
-     * were closed when the first seed looked for them, since their transports were being updated; if logs are on disk, only as long as this is false.
+     * Whether any submission was acknowledged that survives the death of its sender. A group may be founded again if
+     * all who knew its log have died or been excluded, or if their ports were closed when the first seed looked for
+     * them, since their transports were being updated; if logs are on disk, only as long as this is false.
      */
     static boolean isPromised(History history) {
         return history.all(Event.Settled.class).stream()
@@ -128,16 +129,19 @@ final class LivenessCheck {
         };
     }
 
-    /** The last member continues when the deaths of the others are reported, unless these had continued without it, or too few hold each block. */
+    /**
+     * The last member continues when the deaths of the others are reported, unless these had continued without it, or
+     * too few hold each block.
+     */
     private boolean mayHaveBeenLeftBehind() {
         return schedule.settings().containsKey(RESILIENCE)
                 || schedule.faults().stream().anyMatch(timed -> timed.fault() instanceof Fault.Kill);
     }
 
     /**
-     * Whether so many members of this view have lost their files that they may have continued without the others, let in a node that nobody else knows, and
-     * acknowledged what only that node still has. With fewer, the files of the rest would show it: a member records whom it leaves out and whom it lets in
-     * before it does so.
+     * Whether so many members of this view have lost their files that they may have continued without the others, let
+     * in a node that nobody else knows, and acknowledged what only that node still has. With fewer, the files of the
+     * rest would show it: a member records whom it leaves out and whom it lets in before it does so.
      */
     private boolean mayHaveContinued(View view) {
         long known = view.members().stream()

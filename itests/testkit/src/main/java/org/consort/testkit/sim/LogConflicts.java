@@ -10,7 +10,10 @@ import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.View;
 
-/** Checks that no node exchanges its log for that of another group, and resolves the conflicts as docs/operations/durable-groups.md recommends. */
+/**
+ * Checks that no node exchanges its log for that of another group, and resolves the conflicts as
+ * docs/operations/durable-groups.md recommends.
+ */
 final class LogConflicts {
     private static final long PATIENCE_NANOS = 1_500 * VirtualClock.MILLI;
 
@@ -52,7 +55,10 @@ final class LogConflicts {
         }
     }
 
-    /** Restarts the nodes that a force has stopped, because a crash may have undone it. Then keeps the group that was forced most often, and moves the logs away that it refuses. */
+    /**
+     * Restarts the nodes that a force has stopped, because a crash may have undone it. Then keeps the group that was
+     * forced most often, and moves the logs away that it refuses.
+     */
     void resolve() {
         if (sim.context().clock.nowNanos() < dueNanos) {
             return;

@@ -244,7 +244,9 @@ final class MinimalHost implements ProtocolContext, SimEndpoint {
         }
     }
 
-    /** A timer that was postponed wakes nobody: its burst would set another one, and so their number would never shrink. */
+    /**
+     * A timer that was postponed wakes nobody: its burst would set another one, and so their number would never shrink.
+     */
     private void wake(long alarm) {
         if (alarm == alarms) {
             simThread.post(() -> onTimer(alarm));

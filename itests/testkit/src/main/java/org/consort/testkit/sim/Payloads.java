@@ -18,7 +18,10 @@ public final class Payloads {
     /** The inverse of 7, modulo the period. */
     private static final int INVERSE = 183;
 
-    /** Padding is copied and compared in pieces of this size, a multiple of the period. Byte by byte, it took a tenth of a simulation. */
+    /**
+     * Padding is copied and compared in pieces of this size, a multiple of the period. Byte by byte, it took a tenth of
+     * a simulation.
+     */
     private static final int PIECE = 16 * PERIOD;
 
     private static final byte[] PADDING = new byte[PERIOD + PIECE];

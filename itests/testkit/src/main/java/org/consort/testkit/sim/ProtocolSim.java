@@ -21,12 +21,12 @@ import org.consort.testkit.check.History;
 import org.consort.testkit.check.Property;
 
 /**
- * Simulates bare protocol machines through one schedule, and checks every property. A minimal host and a simulated network run on the
- * calling thread. The same schedule always gives the same run. A protocol that is not {@linkplain ProtocolFactory#isDeterministic deterministic}
- * gets the same faults and checks, but in real time.
+ * Simulates bare protocol machines through one schedule, and checks every property. A minimal host and a simulated
+ * network run on the calling thread. The same schedule always gives the same run. A protocol that is not
+ * {@linkplain ProtocolFactory#isDeterministic deterministic} gets the same faults and checks, but in real time.
  *
- * <p>{@link #run} performs a complete run. To control the run from a test, create a simulation, call {@link #start}, drive it with
- * {@link #until} and {@link #inject}, and then call {@link #result}.
+ * <p>{@link #run} performs a complete run. To control the run from a test, create a simulation, call {@link #start},
+ * drive it with {@link #until} and {@link #inject}, and then call {@link #result}.
  */
 public final class ProtocolSim {
 
@@ -108,8 +108,8 @@ public final class ProtocolSim {
     }
 
     /**
-     * Runs until the given time, until the condition is true, or until something fails. The condition is checked every 20 virtual
-     * milliseconds.
+     * Runs until the given time, until the condition is true, or until something fails. The condition is checked every
+     * 20 virtual milliseconds.
      */
     public boolean until(long nanos, BooleanSupplier condition) {
         while (clock.nowNanos() < nanos && failure.isEmpty() && !condition.getAsBoolean()) {

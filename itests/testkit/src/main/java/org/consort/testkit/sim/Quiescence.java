@@ -39,8 +39,9 @@ final class Quiescence {
     }
 
     /**
-     * A group in memory does not wait when all nodes are back, since that could bring nothing back. The exceptions are a static policy, which names the nodes
-     * that have to be there, and a node whose disk was replaced: it does not know who else had the state.
+     * A group in memory does not wait when all nodes are back, since that could bring nothing back. The exceptions are
+     * a static policy, which names the nodes that have to be there, and a node whose disk was replaced: it does not
+     * know who else had the state.
      */
     private boolean mayWait(int alive) {
         return sim.plan().durable()
@@ -49,7 +50,10 @@ final class Quiescence {
                 || sim.schedule().policy() == View.Policy.STATIC;
     }
 
-    /** All members agree on who is in the group and on its state, and none waits for anything; or no member can continue. */
+    /**
+     * All members agree on who is in the group and on its state, and none waits for anything; or no member can
+     * continue.
+     */
     boolean isQuiescent() {
         if (sim.isLost() || isBlocked()) {
             return true;

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Set;
 import org.consort.View;
 
-/** Generates a schedule from a seed: how many members, which policy, which network conditions, which load, and which faults. */
+/**
+ * Generates a schedule from a seed: how many members, which policy, which network conditions, which load, and which
+ * faults.
+ */
 public final class RandomSchedules {
 
     private static final int MAX_MEMBERS = 7;

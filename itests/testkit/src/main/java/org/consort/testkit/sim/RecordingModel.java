@@ -20,7 +20,10 @@ import org.consort.spi.model.StateMachineContext;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.check.SubmissionTag;
 
-/** The model by which a {@link ClusterSim} sees the log: its state is a digest of all entries, and it records what happens. */
+/**
+ * The model by which a {@link ClusterSim} sees the log: its state is a digest of all entries, and it records what
+ * happens.
+ */
 final class RecordingModel implements StateMachine {
 
     /** Creates the recording models of a simulation. */

@@ -17,7 +17,9 @@ public final class SeededRandom {
         this.random = random;
     }
 
-    /** An independent generator, so that one part of a run can draw more numbers without changing what another draws. */
+    /**
+     * An independent generator, so that one part of a run can draw more numbers without changing what another draws.
+     */
     public SeededRandom split() {
         return new SeededRandom(random.split());
     }

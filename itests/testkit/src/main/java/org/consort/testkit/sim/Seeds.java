@@ -9,10 +9,12 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Chooses the seeds of randomized tests. <em>Fixed</em> seeds start at 1, and are the same in every run. <em>Fresh</em> seeds come from the clock.
+ * Chooses the seeds of randomized tests. <em>Fixed</em> seeds start at 1, and are the same in every run. <em>Fresh</em>
+ * seeds come from the clock.
  *
- * <p>The system property {@code consort.scale} multiplies every number of seeds; its default is 1. {@code consort.fresh=false} leaves out the
- * fresh seeds, so that a run is repeatable. The methods throw {@link IllegalArgumentException} if a property has an invalid value.
+ * <p>The system property {@code consort.scale} multiplies every number of seeds; its default is 1.
+ * {@code consort.fresh=false} leaves out the fresh seeds, so that a run is repeatable. The methods throw
+ * {@link IllegalArgumentException} if a property has an invalid value.
  */
 public final class Seeds {
 
@@ -76,7 +78,10 @@ public final class Seeds {
         return LongStream.concat(fixed(fixed), fresh(name, fresh));
     }
 
-    /** Returns a {@linkplain #scaled scaled} share of the cases, at most all of them. The choice is random, but the same in every run. */
+    /**
+     * Returns a {@linkplain #scaled scaled} share of the cases, at most all of them. The choice is random, but the same
+     * in every run.
+     */
     public static <T> List<T> sample(List<T> cases) {
         List<T> shuffled = new ArrayList<>(cases);
         Collections.shuffle(shuffled, new Random(1));

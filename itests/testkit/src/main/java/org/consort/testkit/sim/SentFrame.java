@@ -12,8 +12,8 @@ public final class SentFrame {
     /**
      * Returns a copy of the frame's bytes.
      *
-     * @throws IllegalArgumentException if the frame is too long for a link. This catches protocols that put all pending data into one
-     *     frame, and so fail under load
+     * @throws IllegalArgumentException if the frame is too long for a link. This catches protocols that put all pending
+     *     data into one frame, and so fail under load
      */
     public static ByteBuffer bytes(Frame frame) {
         if (frame.length() > ProtocolContext.FRAME_LIMIT_BYTES) {

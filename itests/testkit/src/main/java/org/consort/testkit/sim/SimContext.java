@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.consort.testkit.check.History;
 
-/** What the simulated processes of one {@link ClusterSim} share: time, network, randomness, and who listens at which address. */
+/**
+ * What the simulated processes of one {@link ClusterSim} share: time, network, randomness, and who listens at which
+ * address.
+ */
 final class SimContext {
 
     private static final long EVENTS_LIMIT = 4_000_000;

@@ -8,7 +8,10 @@ import org.consort.host.base.runtime.CrashReporter;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
-/** Reports the end of a simulated process to others, as far as the network lets it. It does not survive the end of the whole machine. */
+/**
+ * Reports the end of a simulated process to others, as far as the network lets it. It does not survive the end of the
+ * whole machine.
+ */
 final class SimCrashReporter implements CrashReporter {
 
     private static final long RETRY_NANOS = 50 * VirtualClock.MILLI;

@@ -20,8 +20,9 @@ import org.consort.host.base.runtime.DiskInUseException;
 import org.consort.host.base.runtime.FileLostException;
 
 /**
- * A node's disk, which outlives its processes. What is not forced may be lost, or torn at any byte, when the power fails; when only the process dies,
- * it stays. The disk can be full, and can fail to force a file; what that file got is then never stable, however often it is forced again.
+ * A node's disk, which outlives its processes. What is not forced may be lost, or torn at any byte, when the power
+ * fails; when only the process dies, it stays. The disk can be full, and can fail to force a file; what that file got
+ * is then never stable, however often it is forced again.
  */
 final class SimDisk implements Disk {
 

@@ -4,7 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.consort.spi.transport.LinkAuthenticator;
 
-/** The handshake of a link between two guarded ends, done at once: the time that it takes on the wire is in the link's own delays. */
+/**
+ * The handshake of a link between two guarded ends, done at once: the time that it takes on the wire is in the link's
+ * own delays.
+ */
 record SimHandshake(LinkAuthenticator.Dialled dialled, LinkAuthenticator.Accepted accepted) {
 
     /**

@@ -24,8 +24,8 @@ import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 
 /**
- * A machine of a {@link SimSite}. It has a disk, and may run a container with one node in one group. The methods that take time return at once. Their futures
- * never complete if the process dies first.
+ * A machine of a {@link SimSite}. It has a disk, and may run a container with one node in one group. The methods that
+ * take time return at once. Their futures never complete if the process dies first.
  */
 public final class SimMachine {
     private final String name;
@@ -88,7 +88,10 @@ public final class SimMachine {
         return inContainer(running -> running.group.leave().thenRun(() -> kill(false)));
     }
 
-    /** Ends the process at once. Without power, the machine stays silent until it is started, and the disk loses what is not stable. */
+    /**
+     * Ends the process at once. Without power, the machine stays silent until it is started, and the disk loses what is
+     * not stable.
+     */
     public void kill(boolean losesPower) {
         process.ifPresent(running -> running.kill(!losesPower));
         process = Optional.empty();
@@ -173,7 +176,10 @@ public final class SimMachine {
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
-    /** The host and the modules, from the start of the host's bundle to its stop. One factory serves as all versions of a module. */
+    /**
+     * The host and the modules, from the start of the host's bundle to its stop. One factory serves as all versions of
+     * a module.
+     */
     private final class Container implements ModuleRegistry {
         final SimProcess owner;
         final SimThread thread;

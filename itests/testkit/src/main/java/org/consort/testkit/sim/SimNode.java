@@ -62,7 +62,10 @@ final class SimNode {
         this.known = group.self();
     }
 
-    /** Whether this node has the group's state and could be reached since then, so that no other node should found the group. */
+    /**
+     * Whether this node has the group's state and could be reached since then, so that no other node should found the
+     * group.
+     */
     boolean hasReachableState(MemberId founder, long sinceNanos) {
         return !group.self().equals(founder)
                 && process.hasListenedSince(sinceNanos)

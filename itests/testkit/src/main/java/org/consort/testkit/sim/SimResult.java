@@ -35,7 +35,10 @@ public record SimResult(
         }
     }
 
-    /** Runs without a trace. After a violation, runs again with a trace of this many lines, and checks that the violation is the same. */
+    /**
+     * Runs without a trace. After a violation, runs again with a trace of this many lines, and checks that the
+     * violation is the same.
+     */
     static SimResult withTraceOnFailure(int lines, Function<Trace, SimResult> run) {
         SimResult result = run.apply(Trace.none());
         if (result.violation().isEmpty()) {

@@ -14,8 +14,9 @@ import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.testkit.check.History;
 
 /**
- * Simulated machines and the network between them. Unlike {@link ClusterSim}, it has no schedule and checks nothing: the caller acts as the operator, and
- * advances the clock. The same seed and the same calls give the same run. Not thread-safe.
+ * Simulated machines and the network between them. Unlike {@link ClusterSim}, it has no schedule and checks nothing:
+ * the caller acts as the operator, and advances the clock. The same seed and the same calls give the same run. Not
+ * thread-safe.
  */
 public final class SimSite implements AutoCloseable {
     private final SimContext context;
@@ -53,7 +54,10 @@ public final class SimSite implements AutoCloseable {
                         name, context, new SimDisk(context.random.split(), files.resolve(name)), protocols, models));
     }
 
-    /** Answers lookups of {@code dns:} seeds. The function gets the name of the asking node, and returns addresses, or nothing if the lookup fails. */
+    /**
+     * Answers lookups of {@code dns:} seeds. The function gets the name of the asking node, and returns addresses, or
+     * nothing if the lookup fails.
+     */
     public void setNameServer(Function<String, Optional<List<String>>> server) {
         context.nameServer = server;
     }

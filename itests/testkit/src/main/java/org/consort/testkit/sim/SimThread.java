@@ -3,7 +3,8 @@ package org.consort.testkit.sim;
 import java.util.ArrayDeque;
 
 /**
- * A simulated thread of a process. It runs tasks in order, and can be paused, slowed down and killed. Tasks are queued while it is paused.
+ * A simulated thread of a process. It runs tasks in order, and can be paused, slowed down and killed. Tasks are queued
+ * while it is paused.
  */
 public final class SimThread {
 

@@ -5,7 +5,10 @@ import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.Map;
 
-/** A network interface of limited rate. The links that have something to send take turns, a few packets at a time, as TCP connections do. */
+/**
+ * A network interface of limited rate. The links that have something to send take turns, a few packets at a time, as
+ * TCP connections do.
+ */
 final class SimUplink {
 
     private static final int TURN_BYTES = 4096;

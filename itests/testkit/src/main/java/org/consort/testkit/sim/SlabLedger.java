@@ -1,14 +1,14 @@
 package org.consort.testkit.sim;
 
-import java.util.Arrays;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.consort.spi.Slab;
 
 /**
- * Allocates slabs and detects their misuse. When the last holder releases a slab, its bytes are overwritten with a poison pattern. A
- * changed pattern reveals a write after release. A slab that is still held at the end is a leak.
+ * Allocates slabs and detects their misuse. When the last holder releases a slab, its bytes are overwritten with a
+ * poison pattern. A changed pattern reveals a write after release. A slab that is still held at the end is a leak.
  */
 public final class SlabLedger {
 

@@ -7,8 +7,8 @@ import org.consort.MemberId;
 import org.consort.View;
 
 /**
- * Defines when a protocol may stall permanently, although all faults have ended and every death can be proven. Any other stall violates
- * {@link org.consort.testkit.check.Liveness}.
+ * Defines when a protocol may stall permanently, although all faults have ended and every death can be proven. Any
+ * other stall violates {@link org.consort.testkit.check.Liveness}.
  */
 @FunctionalInterface
 public interface SurvivalPolicy {
@@ -17,7 +17,8 @@ public interface SurvivalPolicy {
      * A remaining member.
      *
      * @param view its current view
-     * @param diedInContact members of the view that have died, and are known to have taken part in no decision without the remaining ones
+     * @param diedInContact members of the view that have died, and are known to have taken part in no decision without
+     *     the remaining ones
      * @param statistics the statistics of its protocol
      */
     record Left(MemberId id, View view, Set<MemberId> diedInContact, Map<String, String> statistics) {

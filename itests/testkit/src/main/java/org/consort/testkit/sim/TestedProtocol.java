@@ -7,7 +7,8 @@ import org.consort.spi.protocol.ProtocolFactory;
  *
  * @param protocol the protocol's factory
  * @param survival the failures that it must survive
- * @param suspicionMillis about how long a member is silent before it is suspected. Each member's timeout is between 30 % of this and all of it
+ * @param suspicionMillis about how long a member is silent before it is suspected. Each member's timeout is between 30
+ *     % of this and all of it
  */
 public record TestedProtocol(ProtocolFactory protocol, SurvivalPolicy survival, long suspicionMillis) {
 

@@ -6,8 +6,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A virtual clock that jumps to the next scheduled task and runs it. Tasks with the same time run in the order in which they were
- * scheduled. For code with its own threads, it can {@linkplain #followRealTime wait} instead of jumping.
+ * A virtual clock that jumps to the next scheduled task and runs it. Tasks with the same time run in the order in which
+ * they were scheduled. For code with its own threads, it can {@linkplain #followRealTime wait} instead of jumping.
  */
 public final class VirtualClock {
 

@@ -1,8 +1,10 @@
 /**
- * A deterministic simulation of a cluster on one thread. Virtual time, network faults and crashes all derive from one seed.
+ * A deterministic simulation of a cluster on one thread. Virtual time, network faults and crashes all derive from one
+ * seed.
  *
- * <p>{@link org.consort.testkit.sim.ProtocolSim} runs <em>bare machines</em>: protocols on a minimal host, without disks or models.
- * {@code ClusterSim} runs complete nodes over {@code SimTransport}. Start with {@link org.consort.testkit.sim.Schedule}.
+ * <p>{@link org.consort.testkit.sim.ProtocolSim} runs <em>bare machines</em>: protocols on a minimal host, without
+ * disks or models. {@code ClusterSim} runs complete nodes over {@code SimTransport}. Start with
+ * {@link org.consort.testkit.sim.Schedule}.
  */
 @Export
 @Version("0.1.0")

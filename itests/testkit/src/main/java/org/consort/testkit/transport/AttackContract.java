@@ -22,8 +22,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Invalid input on the port is counted and does no harm, and a link beside it continues to work. This suite is for transports that use
- * the handshake of {@code consort-links}: each message has a header of 8 bytes, whose last two are the length of the body.
+ * Invalid input on the port is counted and does no harm, and a link beside it continues to work. This suite is for
+ * transports that use the handshake of {@code consort-links}: each message has a header of 8 bytes, whose last two are
+ * the length of the body.
  */
 public abstract class AttackContract {
     /** The victim's member, in the group {@code g}. */
@@ -42,7 +43,10 @@ public abstract class AttackContract {
     protected final Channel b;
     private final Transport friend;
 
-    /** Takes the transport to attack, which needs a short handshake timeout, and one that keeps a link to it. Closes both after the test. */
+    /**
+     * Takes the transport to attack, which needs a short handshake timeout, and one that keeps a link to it. Closes
+     * both after the test.
+     */
     protected AttackContract(Transport victim, Transport friend) {
         this.victim = victim;
         this.friend = friend;

@@ -86,7 +86,10 @@ public final class ChildProcess implements AutoCloseable {
         return process.exitValue();
     }
 
-    /** Suspends it, as a debugger or a suspended virtual machine would. Returns when all its threads have stopped. Linux only. */
+    /**
+     * Suspends it, as a debugger or a suspended virtual machine would. Returns when all its threads have stopped. Linux
+     * only.
+     */
     public void hang() throws IOException, InterruptedException {
         signal("-STOP");
         // The kernel gives the signal to one thread. The others keep running until that one has had a turn.
@@ -129,7 +132,10 @@ public final class ChildProcess implements AutoCloseable {
         process.destroyForcibly();
     }
 
-    /** The main method of the process. Its arguments are the class of the contract that opens the transport, and the address to link to. */
+    /**
+     * The main method of the process. Its arguments are the class of the contract that opens the transport, and the
+     * address to link to.
+     */
     public static void main(String[] arguments) throws Exception {
         Constructor<?> made = Class.forName(arguments[0]).getDeclaredConstructor();
         made.setAccessible(true);

@@ -14,7 +14,10 @@ import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.Transport;
 import org.junit.jupiter.api.Test;
 
-/** When a transport's {@code close} returns, it has no threads and holds no slabs. A subclass checks the transport's own resources. */
+/**
+ * When a transport's {@code close} returns, it has no threads and holds no slabs. A subclass checks the transport's own
+ * resources.
+ */
 public abstract class CleanCloseContract {
     private final Await await = Await.real(20_000);
 

@@ -12,7 +12,9 @@ public final class ForeignProcess {
 
     private ForeignProcess() {}
 
-    /** The message that reports a member's crash. The test is skipped if the transport does not accept such messages. */
+    /**
+     * The message that reports a member's crash. The test is skipped if the transport does not accept such messages.
+     */
     static byte[] crashReport(TestMember of, byte[] content) {
         byte[] message = of.channel().crashReport(content).orElse(new byte[0]);
         Assumptions.assumeTrue(message.length > 0, "the transport accepts no crash reports");

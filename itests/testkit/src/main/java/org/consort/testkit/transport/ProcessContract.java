@@ -26,7 +26,8 @@ import org.junit.jupiter.api.condition.OS;
  * What every transport guarantees between real processes and on real threads, in addition to {@link TransportContract}.
  * A process that is killed is proven dead at once; one that leaves or only hangs is not. Frames create no garbage. An
  * implementation extends this class once, with its usual settings. It has the settings {@code crash.evidence},
- * {@code handshake.ms} and {@code goodbye.ms}, which {@code LinkSettings} reads. The tests have the JUnit tag {@code full}.
+ * {@code handshake.ms} and {@code goodbye.ms}, which {@code LinkSettings} reads. The tests have the JUnit tag
+ * {@code full}.
  */
 @Tag("full")
 public abstract class ProcessContract {

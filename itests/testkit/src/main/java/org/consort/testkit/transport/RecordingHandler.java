@@ -27,7 +27,9 @@ public class RecordingHandler implements ChannelHandler {
         this.await = await;
     }
 
-    /** All recorded events except frames and bursts, as short texts: {@code up b#1}, {@code crashed b#1 PORT_CLOSED}. */
+    /**
+     * All recorded events except frames and bursts, as short texts: {@code up b#1}, {@code crashed b#1 PORT_CLOSED}.
+     */
     public final List<String> events() {
         return events;
     }

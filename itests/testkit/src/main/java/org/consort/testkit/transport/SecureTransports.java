@@ -10,7 +10,10 @@ import org.consort.host.base.security.SecuritySettings;
 import org.consort.spi.Settings;
 import org.consort.spi.transport.Transport;
 
-/** Wraps transports at a security level, as the host does. A transport that fulfils its contract must fulfil it when it is wrapped, too. */
+/**
+ * Wraps transports at a security level, as the host does. A transport that fulfils its contract must fulfil it when it
+ * is wrapped, too.
+ */
 public final class SecureTransports {
 
     private SecureTransports() {}
@@ -23,7 +26,8 @@ public final class SecureTransports {
     /**
      * The same.
      *
-     * @param forged called for each received frame that the link's other end did not seal, and for each forged crash report
+     * @param forged called for each received frame that the link's other end did not seal, and for each forged crash
+     *     report
      */
     public static Transport encrypted(Transport open, String secret, Runnable forged) {
         return at(open, "encrypted", secret, forged);

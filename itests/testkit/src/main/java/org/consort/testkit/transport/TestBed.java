@@ -8,7 +8,10 @@ import org.consort.MemberId;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.Transport;
 
-/** The transports and members of one test. Closing it closes them all, and fails if a member has seen the contract violated. */
+/**
+ * The transports and members of one test. Closing it closes them all, and fails if a member has seen the contract
+ * violated.
+ */
 public final class TestBed implements AutoCloseable {
 
     /** The largest frame of members, in bytes. */

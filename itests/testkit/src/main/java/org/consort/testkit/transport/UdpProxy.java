@@ -50,7 +50,10 @@ public final class UdpProxy implements AutoCloseable {
         return there;
     }
 
-    /** Changes all further datagrams in this way before they are forwarded. One that has no bytes after the change is dropped. */
+    /**
+     * Changes all further datagrams in this way before they are forwarded. One that has no bytes after the change is
+     * dropped.
+     */
     public void change(UnaryOperator<byte[]> by) {
         change = by;
     }

@@ -15,7 +15,9 @@ import org.consort.View;
 import org.consort.testkit.sequencer.Item.Ballot;
 import org.consort.testkit.sequencer.Item.Proposal;
 
-/** Agrees on the next view: single-decree agreement among the members of the last one, led by the oldest live member. */
+/**
+ * Agrees on the next view: single-decree agreement among the members of the last one, led by the oldest live member.
+ */
 final class ViewChange {
 
     private static final long RETRY_NANOS = 150_000_000;
@@ -250,8 +252,8 @@ final class ViewChange {
     }
 
     /**
-     * A majority of the view; or, when crashes leave fewer, all that are left. Fewer than all would be unsafe: of five, three
-     * may have formed a view and two of those died, and the third may be the one that is not asked.
+     * A majority of the view; or, when crashes leave fewer, all that are left. Fewer than all would be unsafe: of five,
+     * three may have formed a view and two of those died, and the third may be the one that is not asked.
      */
     private boolean hasQuorum(Set<MemberId> members) {
         if (machine.bug == Bug.IGNORES_QUORUMS) {
@@ -346,7 +348,10 @@ final class ViewChange {
         return new Proposal(next, base, items);
     }
 
-    /** Those that were asked and stay, then at most as many joiners. With a majority policy, those that stay have to outnumber the silent ones. */
+    /**
+     * Those that were asked and stay, then at most as many joiners. With a majority policy, those that stay have to
+     * outnumber the silent ones.
+     */
     private List<Member> nextMembers() {
         long staying = asked.stream().filter(id -> !mayLeave(id)).count();
         long silent = view().members().stream()

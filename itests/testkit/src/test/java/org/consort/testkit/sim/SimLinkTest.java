@@ -12,7 +12,9 @@ class SimLinkTest {
     private static final NetworkConditions SPIKES = new NetworkConditions(
             VirtualClock.MILLI / 2, 2 * VirtualClock.MILLI, 0.3, 60 * VirtualClock.MILLI, 1 << 20);
 
-    /** A spike may delay the notice that the old link broke until a new one is up: then the receiver must not get it. */
+    /**
+     * A spike may delay the notice that the old link broke until a new one is up: then the receiver must not get it.
+     */
     @Test
     void the_receiver_hears_of_one_link_at_a_time_and_of_the_last_at_last() {
         for (long seed = 1; seed <= 50; seed++) {

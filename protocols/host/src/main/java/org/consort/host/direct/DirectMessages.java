@@ -33,8 +33,8 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 
 /**
- * The direct messages of one member: a session with each member of the view, and the timeouts of requests. It must learn of a view before the
- * application does. Group's thread, unless a method says otherwise.
+ * The direct messages of one member: a session with each member of the view, and the timeouts of requests. It must
+ * learn of a view before the application does. Group's thread, unless a method says otherwise.
  */
 public final class DirectMessages implements MembershipListener {
 
@@ -50,7 +50,9 @@ public final class DirectMessages implements MembershipListener {
     /** Frames from this member to itself. */
     private final Queue<ByteBuffer> loopback = new ArrayDeque<>();
 
-    /** With {@code direct.inline}, application code runs at the end of a burst, never in the middle of a view change. */
+    /**
+     * With {@code direct.inline}, application code runs at the end of a burst, never in the middle of a view change.
+     */
     private final Queue<Runnable> inlineTasks = new ConcurrentLinkedQueue<>();
 
     /** In the order of the view. Empty while this member is not in it. */

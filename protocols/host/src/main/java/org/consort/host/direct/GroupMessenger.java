@@ -139,7 +139,10 @@ public final class GroupMessenger implements Messenger {
         });
     }
 
-    /** @param earlier the failure to report if no member executes the request; one that is worth a retry takes precedence */
+    /**
+     * @param earlier the failure to report if no member executes the request; one that is worth a retry takes
+     *     precedence
+     */
     private static void askInTurn(
             List<MemberId> members,
             Ask ask,

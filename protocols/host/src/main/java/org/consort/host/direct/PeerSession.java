@@ -36,11 +36,12 @@ import org.slf4j.LoggerFactory;
 /**
  * The direct messages between this member and one other, for as long as that is in the view.
  *
- * <p>Three kinds of threads use it. Callers append records to the {@link SendBuffer} under this object's lock. The group's thread sends and receives
- * bytes without that lock, so a large message does not delay it. The delivery thread empties the inbox: it calls receivers and completes futures.
+ * <p>Three kinds of threads use it. Callers append records to the {@link SendBuffer} under this object's lock. The
+ * group's thread sends and receives bytes without that lock, so a large message does not delay it. The delivery thread
+ * empties the inbox: it calls receivers and completes futures.
  *
- * <p>Flow control can't deadlock. Bytes flow regardless of what receivers do, since a sender limits its messages when it accepts them. The inbox
- * pauses only while too many bytes of replies wait for the network.
+ * <p>Flow control can't deadlock. Bytes flow regardless of what receivers do, since a sender limits its messages when
+ * it accepts them. The inbox pauses only while too many bytes of replies wait for the network.
  */
 final class PeerSession implements ReceivedMessage.Answers {
 
@@ -269,7 +270,9 @@ final class PeerSession implements ReceivedMessage.Answers {
         inbox.add(record);
     }
 
-    /** A group does not always remove a member that this one can't reach, so messages can't rely on a view to end them. */
+    /**
+     * A group does not always remove a member that this one can't reach, so messages can't rely on a view to end them.
+     */
     void tick(boolean suspected, long nowNanos) {
         isSuspected = suspected;
         if (link.tick(!messages.isEmpty(), nowNanos) || messages.isEmpty()) {
@@ -339,7 +342,9 @@ final class PeerSession implements ReceivedMessage.Answers {
 
     // ---- the delivery thread
 
-    /** Gives way to other callbacks after each record, so that a slow receiver does not delay them by a whole window. */
+    /**
+     * Gives way to other callbacks after each record, so that a slow receiver does not delay them by a whole window.
+     */
     private void deliverSome() {
         boolean isInline = context.settings().directInline();
         try {

@@ -1,11 +1,12 @@
 package org.consort.host.direct;
 
 /**
- * The types of the records in the byte stream from one member to another. A record is
- * {@code [byte type][byte length of the subject][int length of the payload][long id][subject][payload]}.
+ * The types of the records in the byte stream from one member to another. A record is {@code [byte type][byte length of
+ * the subject][int length of the payload][long id][subject][payload]}.
  *
- * <p>The id of a message or request is the total {@linkplain #cost cost} of all that were sent so far, including itself. So ids also measure how far
- * the receiver is behind. The other records have no subject, and carry the id that they answer.
+ * <p>The id of a message or request is the total {@linkplain #cost cost} of all that were sent so far, including
+ * itself. So ids also measure how far the receiver is behind. The other records have no subject, and carry the id that
+ * they answer.
  */
 enum RecordType {
     MESSAGE,

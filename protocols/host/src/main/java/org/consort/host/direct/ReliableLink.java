@@ -7,12 +7,13 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 
 /**
- * A byte stream in each direction between two members, over links that lose frames when they break or are replaced. The protocol is go-back-N with
- * negative acknowledgements: bytes are sent again only if the other side has seen a gap, so a slow link gets no duplicates. A sender that waits for an
- * acknowledgement sends an empty frame at each tick, which reveals a lost tail. Group's thread.
+ * A byte stream in each direction between two members, over links that lose frames when they break or are replaced. The
+ * protocol is go-back-N with negative acknowledgements: bytes are sent again only if the other side has seen a gap, so
+ * a slow link gets no duplicates. A sender that waits for an acknowledgement sends an empty frame at each tick, which
+ * reveals a lost tail. Group's thread.
  *
- * <p>A frame is {@code [byte acknowledge now][long received][int attempt with a gap][int attempt][long offset][bytes]}. The attempt is incremented at
- * each retransmission, so that all frames behind one gap cause only one.
+ * <p>A frame is {@code [byte acknowledge now][long received][int attempt with a gap][int attempt][long offset][bytes]}.
+ * The attempt is incremented at each retransmission, so that all frames behind one gap cause only one.
  */
 final class ReliableLink {
 
@@ -25,7 +26,10 @@ final class ReliableLink {
 
     private static final long IN_FLIGHT_LIMIT_BYTES = 1 << 20;
 
-    /** A sender asks for an acknowledgement when this much is in flight. It must not exceed the smallest congestion window. */
+    /**
+     * A sender asks for an acknowledgement when this much is in flight. It must not exceed the smallest congestion
+     * window.
+     */
     static final long ACKNOWLEDGED_BYTES = 8 << 10;
 
     private static final long IDLE_NANOS = 200_000_000;

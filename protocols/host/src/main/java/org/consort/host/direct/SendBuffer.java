@@ -9,8 +9,8 @@ import org.consort.spi.Slab;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of a stream that the other member has not acknowledged yet. One thread at a time appends, and the group's thread reads and discards at the
- * same time without a lock.
+ * The bytes of a stream that the other member has not acknowledged yet. One thread at a time appends, and the group's
+ * thread reads and discards at the same time without a lock.
  */
 final class SendBuffer {
 
@@ -103,7 +103,10 @@ final class SendBuffer {
         return next;
     }
 
-    /** Adds bytes from an offset before {@link #end} to a frame, and returns their number, which is at least 1 and at most {@code limit}. */
+    /**
+     * Adds bytes from an offset before {@link #end} to a frame, and returns their number, which is at least 1 and at
+     * most {@code limit}.
+     */
     int read(long offset, int limit, Frame frame) {
         Segment segment = first;
         while (offset >= segment.start + SEGMENT_BYTES) {

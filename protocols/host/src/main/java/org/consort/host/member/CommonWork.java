@@ -9,7 +9,10 @@ import org.consort.host.base.wire.MemberReport;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.context.Phase;
 
-/** What a member does in all its {@linkplain Role roles}: the order in which the parts work, and the frames that are always handled. Group's thread. */
+/**
+ * What a member does in all its {@linkplain Role roles}: the order in which the parts work, and the frames that are
+ * always handled. Group's thread.
+ */
 final class CommonWork implements DutyCycle.Work {
     private final Parts parts;
     private final MemberContext context;

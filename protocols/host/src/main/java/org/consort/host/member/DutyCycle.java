@@ -7,7 +7,8 @@ import org.consort.host.kernel.context.MemberContext;
  * The event loop of the group's thread. It handles frames and events as they arrive. At the end of each burst it sends
  * everything that waits together, and sets the timer. Nothing in it blocks.
  *
- * <p>An idle member ticks less often, and so sends fewer heartbeats. Any activity, or a missing heartbeat, restores the usual interval.
+ * <p>An idle member ticks less often, and so sends fewer heartbeats. Any activity, or a missing heartbeat, restores the
+ * usual interval.
  */
 final class DutyCycle {
 

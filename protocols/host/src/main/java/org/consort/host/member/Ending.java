@@ -39,7 +39,10 @@ final class Ending {
         this.retained = parts.retained;
     }
 
-    /** Ends this member: answers open requests, closes everything, and leaves it to the group to start the next incarnation. */
+    /**
+     * Ends this member: answers open requests, closes everything, and leaves it to the group to start the next
+     * incarnation.
+     */
     void finish(End asked, String because) {
         if (context.hasEnded()) {
             return;

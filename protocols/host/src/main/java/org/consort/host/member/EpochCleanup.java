@@ -70,8 +70,8 @@ final class EpochCleanup implements MembershipListener {
     }
 
     /**
-     * After a forced change, machines of past epochs no longer answer, since other members could rely on their answers to continue.
-     * Their files stay for a restart until the current epoch is on disk.
+     * After a forced change, machines of past epochs no longer answer, since other members could rely on their answers
+     * to continue. Their files stay for a restart until the current epoch is on disk.
      */
     @Override
     public void epochBegan(View view, Cause cause) {

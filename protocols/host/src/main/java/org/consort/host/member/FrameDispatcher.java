@@ -21,7 +21,10 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
 
-/** Passes each frame that arrives to the protocol of its epoch, or to the part that handles its {@link FrameKind}. Group's thread. */
+/**
+ * Passes each frame that arrives to the protocol of its epoch, or to the part that handles its {@link FrameKind}.
+ * Group's thread.
+ */
 final class FrameDispatcher {
 
     /** One of the host's own frames. It is borrowed. */
@@ -134,7 +137,10 @@ final class FrameDispatcher {
         }
     }
 
-    /** Like a joiner, a node that has restarted applies the log no faster than its callbacks run. Unlike a member, it can't slow down the writes for its snapshot. */
+    /**
+     * Like a joiner, a node that has restarted applies the log no faster than its callbacks run. Unlike a member, it
+     * can't slow down the writes for its snapshot.
+     */
     private boolean isHeard(MemberId from) {
         Peer peer = peers.find(from);
         return peer != null && (peer.isMember() || peer.wasMember())

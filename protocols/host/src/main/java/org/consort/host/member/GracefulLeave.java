@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leaves the group gracefully: accepts no more submissions, waits a while for those that were accepted, then asks for a view without this
- * member.
+ * Leaves the group gracefully: accepts no more submissions, waits a while for those that were accepted, then asks for a
+ * view without this member.
  */
 final class GracefulLeave {
 

@@ -16,7 +16,10 @@ import org.consort.host.kernel.peers.Peer;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.transport.ChannelHandler;
 
-/** The roles of a member before its first view. All of them collect what they learn of other nodes, for the next round of the search. */
+/**
+ * The roles of a member before its first view. All of them collect what they learn of other nodes, for the next round
+ * of the search.
+ */
 abstract sealed class Joining implements Role {
     final Parts parts;
 
@@ -95,7 +98,10 @@ abstract sealed class Joining implements Role {
         }
     }
 
-    /** Follows the log with its own protocol. It searches too, because the group may have moved, or no longer be durable. */
+    /**
+     * Follows the log with its own protocol. It searches too, because the group may have moved, or no longer be
+     * durable.
+     */
     static final class Recovering extends Searching {
         Recovering(Parts parts, FrameDispatcher frames) {
             super(parts, frames.in(Phase.RECOVERING));

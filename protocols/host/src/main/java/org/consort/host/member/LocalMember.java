@@ -33,11 +33,11 @@ import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.ChannelHandler;
 
 /**
- * This node's member of a group: one incarnation, from the opening of its channel to its end. It looks for the group, is a member once, and
- * ends.
+ * This node's member of a group: one incarnation, from the opening of its channel to its end. It looks for the group,
+ * is a member once, and ends.
  *
- * <p>It consists of {@link Parts}. Its {@link Role} and its {@link CommonWork} say in which order they receive events, frames and time, and {@link Ending}
- * closes them.
+ * <p>It consists of {@link Parts}. Its {@link Role} and its {@link CommonWork} say in which order they receive events,
+ * frames and time, and {@link Ending} closes them.
  *
  * <p>Everything runs on the group's thread, unless a method says otherwise.
  */
@@ -206,7 +206,10 @@ public final class LocalMember {
         return dutyCycle.thread().getStackTrace();
     }
 
-    /** Gives up the group's thread, which is fenced in this protocol. The transport then calls {@link #threadLost}. Watchdog. */
+    /**
+     * Gives up the group's thread, which is fenced in this protocol. The transport then calls {@link #threadLost}.
+     * Watchdog.
+     */
     public void abandonThread(ProtocolFactory hung) {
         ending.protocolFailed(hung, "it does not return");
         context.executor().abandonThread();

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the events of a channel on to a {@link LocalMember}. No exception reaches the transport's thread: a bad frame is counted and
- * dropped, and any other exception ends the member and is logged as an error.
+ * Passes the events of a channel on to a {@link LocalMember}. No exception reaches the transport's thread: a bad frame
+ * is counted and dropped, and any other exception ends the member and is logged as an error.
  */
 public final class MemberChannelHandler implements ChannelHandler {
 

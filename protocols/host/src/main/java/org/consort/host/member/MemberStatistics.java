@@ -85,7 +85,10 @@ final class MemberStatistics implements MembershipListener {
         this.reported = context.memory().own();
     }
 
-    /** Called at every tick. Publishes the statistics once a second, and when the response timeout has risen or the node's free memory has changed. */
+    /**
+     * Called at every tick. Publishes the statistics once a second, and when the response timeout has risen or the
+     * node's free memory has changed.
+     */
     void tick(long now, long lateNanos) {
         context.status().leader(epochs.protocol().flatMap(protocol -> protocol.leader(state.view())));
         Environment environment = context.environment();
@@ -178,7 +181,10 @@ final class MemberStatistics implements MembershipListener {
         publish();
     }
 
-    /** Publishes what is known now. Also called when a view is installed, so that a listener can find out why a member has left. */
+    /**
+     * Publishes what is known now. Also called when a view is installed, so that a listener can find out why a member
+     * has left.
+     */
     private void publish() {
         context.memory().follow(state.view(), state.voters().ids());
         heard.keySet().removeIf(id -> !state.view().contains(id));

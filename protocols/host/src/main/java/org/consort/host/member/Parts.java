@@ -54,8 +54,9 @@ import org.consort.host.kernel.submission.SubmissionPacer;
 import org.consort.host.kernel.submission.SubmissionQueue;
 
 /**
- * The parts that a member needs in more than one {@link Role}, created from the bottom up. A part calls only parts that were created before it. The few calls in the other direction are at the
- * end of this file, and in {@link Calls}. Only the classes that run the member see all of them.
+ * The parts that a member needs in more than one {@link Role}, created from the bottom up. A part calls only parts that
+ * were created before it. The few calls in the other direction are at the end of this file, and in {@link Calls}. Only
+ * the classes that run the member see all of them.
  */
 final class Parts {
 
@@ -200,7 +201,10 @@ final class Parts {
         subscribe();
     }
 
-    /** The order matters. Users learn of a change from the reporter, when everything that they may use next is ready for it. */
+    /**
+     * The order matters. Users learn of a change from the reporter, when everything that they may use next is ready for
+     * it.
+     */
     private void subscribe() {
         membership.subscribe(recovery, retention);
         membership.subscribe(sponsor, statistics, admission, crashReports, cleanup, driver, reads, merge, votes);

@@ -3,8 +3,8 @@ package org.consort.host.member;
 import org.consort.host.kernel.context.RejoinBackoff;
 
 /**
- * The ways to lose a peer, and what follows from each. This code often runs for the first time when a member dies. So it has no lambda:
- * linking one would delay the survivors.
+ * The ways to lose a peer, and what follows from each. This code often runs for the first time when a member dies. So
+ * it has no lambda: linking one would delay the survivors.
  */
 public enum PeerLoss {
     LINK,

@@ -10,8 +10,9 @@ import org.consort.spi.protocol.Block;
 import org.consort.spi.transport.ChannelHandler;
 
 /**
- * What a member does in one {@link Phase}: the parts that only it needs, its periodic work, its reaction to links and to its protocol, and the frames that only it handles. A role
- * registers those with the {@link FrameDispatcher}. What is the same in all phases is in {@link CommonWork}. Group's thread.
+ * What a member does in one {@link Phase}: the parts that only it needs, its periodic work, its reaction to links and
+ * to its protocol, and the frames that only it handles. A role registers those with the {@link FrameDispatcher}. What
+ * is the same in all phases is in {@link CommonWork}. Group's thread.
  */
 sealed interface Role permits Joining, Serving, Role.Ended {
 

@@ -19,9 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a member from serving when the platform may have removed it, because other nodes then continue without it. It serves while the {@link Listing}
- * confirms it. If the lookups fail, it goes on serving while its group is <em>complete</em>: no node outside it may have the state, and all members
- * are in contact. Once it has stopped, it needs a lookup. Group's thread.
+ * Keeps a member from serving when the platform may have removed it, because other nodes then continue without it. It
+ * serves while the {@link Listing} confirms it. If the lookups fail, it goes on serving while its group is
+ * <em>complete</em>: no node outside it may have the state, and all members are in contact. Once it has stopped, it
+ * needs a lookup. Group's thread.
  */
 final class SelfFencing implements MembershipListener {
 
@@ -45,7 +46,10 @@ final class SelfFencing implements MembershipListener {
     private long tickedNanos;
     private long resumedNanos = Long.MIN_VALUE / 2;
 
-    /** Frames that arrive now were sent at about this time, or later. It stands still while those from before a pause are read. */
+    /**
+     * Frames that arrive now were sent at about this time, or later. It stands still while those from before a pause
+     * are read.
+     */
     private long sentNanos;
 
     private long servesUntilNanos;
@@ -158,7 +162,10 @@ final class SelfFencing implements MembershipListener {
         }
     }
 
-    /** A member that is not listed, or may have been replaced, ends, so that it can't win a merge. Its node retains the state, in case the lookups list it again. */
+    /**
+     * A member that is not listed, or may have been replaced, ends, so that it can't win a merge. Its node retains the
+     * state, in case the lookups list it again.
+     */
     private void stopServing(String reason, boolean isDenied, long nowNanos) {
         String why = "other nodes may continue without this one, because " + reason;
         if (!isFenced) {

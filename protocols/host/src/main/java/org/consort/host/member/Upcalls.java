@@ -29,7 +29,10 @@ import org.consort.spi.transport.ChannelHandler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes the calls that protocols and lower parts make to the parts that handle them. Group's thread, unless an interface says otherwise. */
+/**
+ * Passes the calls that protocols and lower parts make to the parts that handle them. Group's thread, unless an
+ * interface says otherwise.
+ */
 final class Upcalls implements Parts.Calls {
     private static final Logger LOG = LoggerFactory.getLogger(Upcalls.class);
 

@@ -1,5 +1,6 @@
 /**
- * One incarnation of this node's member: assembles the parts of the other packages, and runs them on the group's thread.
+ * One incarnation of this node's member: assembles the parts of the other packages, and runs them on the group's
+ * thread.
  *
  * <p>Read {@link org.consort.host.member.LocalMember} first.
  */

@@ -8,11 +8,12 @@ import org.consort.spi.MalformedException;
 import org.consort.spi.transport.LinkAuthenticator;
 
 /**
- * Frames the messages of a handshake: magic, version, length, body. A body may grow in later minor versions; readers ignore what they don't know.
- * Each transport has its own magics and version.
+ * Frames the messages of a handshake: magic, version, length, body. A body may grow in later minor versions; readers
+ * ignore what they don't know. Each transport has its own magics and version.
  *
  * @param requestMagic begins each message of the dialling node
- * @param responseMagic begins each message of the dialled node; it differs, so that a socket that is connected to itself is noticed
+ * @param responseMagic begins each message of the dialled node; it differs, so that a socket that is connected to
+ *     itself is noticed
  */
 public record HandshakeFraming(int requestMagic, int responseMagic, int major, int minor) {
 
@@ -68,7 +69,8 @@ public record HandshakeFraming(int requestMagic, int responseMagic, int major, i
     }
 
     /**
-     * Takes the next message of the dialling node from the buffer; empty while it is incomplete. Consumes nothing until then.
+     * Takes the next message of the dialling node from the buffer; empty while it is incomplete. Consumes nothing until
+     * then.
      *
      * @param limitBytes the longest body
      * @throws MalformedException as soon as the bytes show that the message is invalid

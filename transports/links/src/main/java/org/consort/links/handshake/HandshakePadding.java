@@ -8,9 +8,10 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A message as long as the MTU, which precedes the request for a link. A path that drops only large packets (an MTU black hole) then fails the
- * handshake. Otherwise each new link would carry a few heartbeats and stall at the first large frame, so its member would never stay suspected. IS-IS pads
- * its hello packets for the same reason (RFC 3719, section 6). Thread-safe.
+ * A message as long as the MTU, which precedes the request for a link. A path that drops only large packets (an MTU
+ * black hole) then fails the handshake. Otherwise each new link would carry a few heartbeats and stall at the first
+ * large frame, so its member would never stay suspected. IS-IS pads its hello packets for the same reason (RFC 3719,
+ * section 6). Thread-safe.
  */
 public final class HandshakePadding {
 
@@ -24,7 +25,10 @@ public final class HandshakePadding {
 
     private HandshakePadding() {}
 
-    /** The body of the message for a connection from this local address; none on the loopback, or if the limit leaves no room. */
+    /**
+     * The body of the message for a connection from this local address; none on the loopback, or if the limit leaves no
+     * room.
+     */
     static Optional<byte[]> from(InetAddress local, int limitBytes) {
         return local.isLoopbackAddress() || limitBytes < 1
                 ? Optional.empty()

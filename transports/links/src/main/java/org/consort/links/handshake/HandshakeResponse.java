@@ -22,7 +22,9 @@ import org.consort.spi.transport.LinkAuthenticator;
 public record HandshakeResponse(
         Optional<ConnectFailure> refusal, Optional<MemberId> who, String why, List<Integer> extension) {
 
-    /** On the wire, a refusal is its position in this list, counted from 1; 0 means accepted. Only append to this list. */
+    /**
+     * On the wire, a refusal is its position in this list, counted from 1; 0 means accepted. Only append to this list.
+     */
     private static final List<ConnectFailure> CODES = List.of(
             ConnectFailure.NO_SUCH_GROUP,
             ConnectFailure.OTHER_MEMBER,
@@ -32,7 +34,10 @@ public record HandshakeResponse(
             ConnectFailure.SILENT,
             ConnectFailure.DENIED);
 
-    /** Refusals that only a member of the group can give: so it names itself, and proves its identity if the channel has a guard. */
+    /**
+     * Refusals that only a member of the group can give: so it names itself, and proves its identity if the channel has
+     * a guard.
+     */
     private static final Set<ConnectFailure> OF_A_MEMBER =
             Set.of(ConnectFailure.OTHER_MEMBER, ConnectFailure.SAME_NAME, ConnectFailure.SELF);
 

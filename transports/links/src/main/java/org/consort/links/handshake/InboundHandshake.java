@@ -14,8 +14,9 @@ import org.consort.spi.transport.LinkAuthenticator.Denied;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The handshake of an accepted connection. It checks the request, authenticates the dialling node, and then grants a link or closes the connection. It
- * runs on the listener's thread, so that a busy group does not delay the responses to others.
+ * The handshake of an accepted connection. It checks the request, authenticates the dialling node, and then grants a
+ * link or closes the connection. It runs on the listener's thread, so that a busy group does not delay the responses to
+ * others.
  *
  * @param <C> the transport's channels
  */
@@ -59,7 +60,8 @@ public abstract class InboundHandshake<C extends GroupChannel> {
     protected abstract void close();
 
     /**
-     * The transport's own check of a request, before the group is looked up. Returns false after it has called {@link #refuse}.
+     * The transport's own check of a request, before the group is looked up. Returns false after it has called
+     * {@link #refuse}.
      *
      * @throws MalformedException if the request's extension is invalid
      */
@@ -93,7 +95,9 @@ public abstract class InboundHandshake<C extends GroupChannel> {
         return done;
     }
 
-    /** Consumes the complete messages in the buffer. The remaining bytes must be passed again, with those that follow. */
+    /**
+     * Consumes the complete messages in the buffer. The remaining bytes must be passed again, with those that follow.
+     */
     public final void received(ByteBuffer in) {
         try {
             Optional<HandshakeFraming.Message> message = done ? Optional.empty() : next(in);
@@ -143,7 +147,9 @@ public abstract class InboundHandshake<C extends GroupChannel> {
         context.clientWarnings().warn("connection denied: " + why, address);
     }
 
-    /** Ends the handshake, because the other end does not follow the protocol. Counts and logs this, but sends nothing. */
+    /**
+     * Ends the handshake, because the other end does not follow the protocol. Counts and logs this, but sends nothing.
+     */
     protected final void invalid(String warning) {
         done = true;
         context.counters().badHandshakes.increment();

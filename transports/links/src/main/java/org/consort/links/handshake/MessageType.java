@@ -1,6 +1,9 @@
 package org.consort.links.handshake;
 
-/** The first byte of a message's body. Other values in a message from the dialled node are the codes of {@link HandshakeResponse}. */
+/**
+ * The first byte of a message's body. Other values in a message from the dialled node are the codes of
+ * {@link HandshakeResponse}.
+ */
 public final class MessageType {
 
     /** A request for a link. */

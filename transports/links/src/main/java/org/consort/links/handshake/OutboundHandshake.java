@@ -19,7 +19,10 @@ import org.consort.spi.transport.LinkAuthenticator;
 import org.consort.spi.transport.LinkAuthenticator.Denied;
 import org.jspecify.annotations.Nullable;
 
-/** One attempt to reach the node at an address: connect, send the request and read the response, all within one timeout. Runs on the group's loop. */
+/**
+ * One attempt to reach the node at an address: connect, send the request and read the response, all within one timeout.
+ * Runs on the group's loop.
+ */
 public abstract class OutboundHandshake implements DialAttempt {
 
     /**
@@ -119,8 +122,8 @@ public abstract class OutboundHandshake implements DialAttempt {
     /**
      * Must be called when the socket is connected, before anything is sent. Returns false if the attempt ends here.
      *
-     * <p>It fails if the socket is connected to itself. TCP allows that if the local port happens to be the dialled one,
-     * which is possible only when nobody listens.
+     * <p>It fails if the socket is connected to itself. TCP allows that if the local port happens to be the dialled
+     * one, which is possible only when nobody listens.
      */
     protected final boolean established(SocketAddress local, SocketAddress remote) {
         if (local.equals(remote)) {
@@ -150,7 +153,10 @@ public abstract class OutboundHandshake implements DialAttempt {
         send(messages.putRaw(framing.request(requestAsSent)).toBytes());
     }
 
-    /** Consumes the next message in the buffer, if it is complete. The remaining bytes must be passed again, with those that follow. */
+    /**
+     * Consumes the next message in the buffer, if it is complete. The remaining bytes must be passed again, with those
+     * that follow.
+     */
     protected final void received(ByteBuffer in) {
         try {
             Optional<HandshakeFraming.Message> message = done ? Optional.empty() : framing.nextResponse(in);
@@ -207,7 +213,10 @@ public abstract class OutboundHandshake implements DialAttempt {
 
     // ---- the end
 
-    /** The exchange that has authenticated both ends. It must be notified when the link is up. Empty if the group has no security level. */
+    /**
+     * The exchange that has authenticated both ends. It must be notified when the link is up. Empty if the group has no
+     * security level.
+     */
     protected final Optional<LinkAuthenticator.Dialled> exchange() {
         return exchange;
     }

@@ -183,8 +183,8 @@ record Lifecycle(Path base, Path home) {
     }
 
     /**
-     * Creates the class archive, which shortens a start by about a third. Two containers form a group, and the first is killed. So the classes of the
-     * second include those that are needed when a member dies.
+     * Creates the class archive, which shortens a start by about a third. Two containers form a group, and the first is
+     * killed. So the classes of the second include those that are needed when a member dies.
      */
     static void archiveClasses(Path base) throws IOException {
         Path archive = ContainerProcess.classArchive(base);

@@ -19,7 +19,10 @@ import org.consort.launcher.client.ContainerProcess;
 import org.consort.launcher.client.HomeFolders;
 import org.consort.launcher.client.TrustedPaths;
 
-/** Implements {@code consort upgrade}. It moves the jars of this process, which can then use only those that it has opened before. */
+/**
+ * Implements {@code consort upgrade}. It moves the jars of this process, which can then use only those that it has
+ * opened before.
+ */
 record UpgradeCommand(Path base, Path home, CommandLine line) {
 
     private static final Set<String> KEPT = Set.of("etc", "deploy", "data", "log", "run", "cache", "secrets");

@@ -29,10 +29,12 @@ import org.consort.commands.Endpoint;
 /**
  * The client of a container's Unix-domain socket, which only the owner of the home can open.
  *
- * <p>The client sends a mode, a command and the user's working directory, each as modified UTF-8 with a length. What follows depends on the mode:
- * nothing ({@code run}), the standard input ({@code shell}), a line for each prompt ({@code lines}), or a body ({@code request}), which may come in chunks. The container
- * answers in frames: a type (1 output, 2 error output, 3 end, 4 prompt, 5 completions), a length, and bytes. The four bytes of an end are the exit
- * code, or the status of a request. Those of a prompt are a question, or a single zero to ask for the next command. Completions are one a line.
+ * <p>The client sends a mode, a command and the user's working directory, each as modified UTF-8 with a length. What
+ * follows depends on the mode: nothing ({@code run}), the standard input ({@code shell}), a line for each prompt
+ * ({@code lines}), or a body ({@code request}), which may come in chunks. The container answers in frames: a type (1
+ * output, 2 error output, 3 end, 4 prompt, 5 completions), a length, and bytes. The four bytes of an end are the exit
+ * code, or the status of a request. Those of a prompt are a question, or a single zero to ask for the next command.
+ * Completions are one a line.
  *
  * @param home of the container
  */
@@ -264,7 +266,9 @@ public record AdminSocket(Path home) implements Endpoint {
             }
         }
 
-        /** Sends the next line, or the answer to a question. This client repeats a command with {@code --watch} itself. */
+        /**
+         * Sends the next line, or the answer to a question. This client repeats a command with {@code --watch} itself.
+         */
         private void answer(Terminal terminal, String question) throws IOException {
             Optional<String> line = terminal.readLine(question);
             while (line.filter(WatchOption::isWanted).isPresent()) {

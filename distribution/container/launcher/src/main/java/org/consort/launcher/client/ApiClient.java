@@ -15,8 +15,8 @@ import java.util.Optional;
 import org.consort.commands.Endpoint;
 
 /**
- * A blocking client for the HTTP API of one node. It does not use {@code java.net.http}, which would add a second to the start of a process that
- * sends a single request.
+ * A blocking client for the HTTP API of one node. It does not use {@code java.net.http}, which would add a second to
+ * the start of a process that sends a single request.
  */
 public final class ApiClient implements Endpoint {
 
@@ -33,7 +33,9 @@ public final class ApiClient implements Endpoint {
         this(address, Optional.empty());
     }
 
-    /** A client with a token. An address is {@code HOST}, {@code HOST:PORT}, or the URL of a proxy, {@code https://…}. */
+    /**
+     * A client with a token. An address is {@code HOST}, {@code HOST:PORT}, or the URL of a proxy, {@code https://…}.
+     */
     public ApiClient(String address, Optional<String> token) {
 
         boolean whole = address.contains("://");
@@ -43,7 +45,8 @@ public final class ApiClient implements Endpoint {
     }
 
     /**
-     * Returns the first of the tokens with the most rights in a file: from a line {@code NAME = TOKEN}, or a line with only a token.
+     * Returns the first of the tokens with the most rights in a file: from a line {@code NAME = TOKEN}, or a line with
+     * only a token.
      *
      * @throws IOException if it can't be read or has none
      */

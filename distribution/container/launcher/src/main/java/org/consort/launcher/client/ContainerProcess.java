@@ -17,10 +17,10 @@ import java.util.stream.Stream;
 public final class ContainerProcess {
 
     /**
-     * The JVM compiles later than by default, and optimises much later: this shortens a start by a third, and delays the compilation of hot code by
-     * a second. It also inlines less, because it would compile the same code again for each layer of the stack.
-     * Other members wait for one that collects garbage, so the pauses have to be short. The socket for {@code jcmd} must exist before the first job
-     * starts, or it could not be hidden from that job.
+     * The JVM compiles later than by default, and optimises much later: this shortens a start by a third, and delays
+     * the compilation of hot code by a second. It also inlines less, because it would compile the same code again for
+     * each layer of the stack. Other members wait for one that collects garbage, so the pauses have to be short. The
+     * socket for {@code jcmd} must exist before the first job starts, or it could not be hidden from that job.
      */
     private static final String JVM_OPTIONS = """
         -Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off -XX:MaxGCPauseMillis=50 -XX:+StartAttachListener
@@ -29,12 +29,18 @@ public final class ContainerProcess {
 
     private static final String HOME_OPTION = "-Dconsort.home=";
 
-    /** Marks a container that {@code consort run} has started. Whoever ran that command is responsible for restarting it. */
+    /**
+     * Marks a container that {@code consort run} has started. Whoever ran that command is responsible for restarting
+     * it.
+     */
     public static final String SUPERVISED_OPTION = "-Dconsort.supervised=true";
 
     private ContainerProcess() {}
 
-    /** The command that runs a container, whose working directory must be its home. The {@link #userOptions} override the others. */
+    /**
+     * The command that runs a container, whose working directory must be its home. The {@link #userOptions} override
+     * the others.
+     */
     public static List<String> command(Path base, Path home, List<String> jvmOptions) throws IOException {
         List<String> command = new ArrayList<>();
         if (!"UTF-8".equals(System.getProperty("native.encoding"))) {
@@ -141,7 +147,10 @@ public final class ContainerProcess {
                 : Optional.empty();
     }
 
-    /** The ID may belong to another process by now. Where the system does not reveal the command of a process, the pid file is trusted. */
+    /**
+     * The ID may belong to another process by now. Where the system does not reveal the command of a process, the pid
+     * file is trusted.
+     */
     private static boolean isContainer(ProcessHandle process, Path home) {
         String expected = HOME_OPTION + home + " ";
         String command = commandLine(process).orElse(expected).replace('\0', ' ');
@@ -152,7 +161,9 @@ public final class ContainerProcess {
         }
     }
 
-    /** A zombie counts as ended. In a Linux container without an init process, nobody may ever collect its exit status. */
+    /**
+     * A zombie counts as ended. In a Linux container without an init process, nobody may ever collect its exit status.
+     */
     public static boolean isAlive(long pid) {
         return !readProc(pid, "status").orElse("").contains("\nState:\tZ")
                 && ProcessHandle.of(pid).isPresent();

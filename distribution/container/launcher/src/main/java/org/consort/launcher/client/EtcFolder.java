@@ -79,7 +79,10 @@ public record EtcFolder(Path home) {
         Files.write(file, lines);
     }
 
-    /** A client for the HTTP API; empty if none is configured. It sends no token, because another user may have taken the port. */
+    /**
+     * A client for the HTTP API; empty if none is configured. It sends no token, because another user may have taken
+     * the port.
+     */
     public Optional<ApiClient> api() throws IOException {
         Map<String, String> http = read("org.consort.http");
         if (!Files.exists(file("org.consort.http"))) {

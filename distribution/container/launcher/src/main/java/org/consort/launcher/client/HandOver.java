@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
-/** How a command follows the hand-over of containers that it stops. It uses files, because a signal carries no arguments and gets no reply. */
+/**
+ * How a command follows the hand-over of containers that it stops. It uses files, because a signal carries no arguments
+ * and gets no reply.
+ */
 public final class HandOver {
 
     /** While a container hands over, it rewrites this file in its home every second, with what it waits for. */
@@ -29,7 +32,10 @@ public final class HandOver {
         }
     }
 
-    /** Prints the progress until the containers have ended. Returns false if they report none for too long. A hand-over has its own time limit. */
+    /**
+     * Prints the progress until the containers have ended. Returns false if they report none for too long. A hand-over
+     * has its own time limit.
+     */
     public static boolean awaitEnd(List<Path> homes, BooleanSupplier haveEnded, Duration silence) {
         Map<Path, String> shown = new HashMap<>();
         while (!haveEnded.getAsBoolean()) {

@@ -83,7 +83,10 @@ public final class HomeFolders {
         }
     }
 
-    /** Creates a home from the distribution's {@code etc}. It gets the whole configuration or none, whatever interrupts this. */
+    /**
+     * Creates a home from the distribution's {@code etc}. It gets the whole configuration or none, whatever interrupts
+     * this.
+     */
     public static void initialize(Path base, Path home, Setup setup) throws IOException {
         boolean isNew = !Files.exists(home);
         // A signal waits until the draft is gone.

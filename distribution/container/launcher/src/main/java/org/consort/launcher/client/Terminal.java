@@ -54,7 +54,10 @@ public final class Terminal {
         return columns > 0 ? columns : 80;
     }
 
-    /** Sets the history file, and the completions: the words with which a line can begin, and options as {@code verb --option}. */
+    /**
+     * Sets the history file, and the completions: the words with which a line can begin, and options as {@code verb
+     * --option}.
+     */
     void configure(List<String> words, Path history) {
         completions = words;
         reader.setVariable(LineReader.HISTORY_FILE, history);

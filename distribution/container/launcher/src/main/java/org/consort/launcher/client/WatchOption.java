@@ -34,16 +34,16 @@ public final class WatchOption {
     }
 
     /**
-     * Whether a line for the shell ends with the option. A line that may contain several commands is never repeated, nor is one where the option may
-     * be part of a text or a comment.
+     * Whether a line for the shell ends with the option. A line that may contain several commands is never repeated,
+     * nor is one where the option may be part of a text or a comment.
      */
     public static boolean isWanted(String line) {
         return line.strip().matches("[^;|&(){}#\\n]* " + OPTION) && !line.contains(" -- ") && !line.contains(" //");
     }
 
     /**
-     * Returns when a key is pressed, or at once if the first run fails. Without a terminal, prints one output below the other, until the output is
-     * closed.
+     * Returns when a key is pressed, or at once if the first run fails. Without a terminal, prints one output below the
+     * other, until the output is closed.
      *
      * @return the exit code of the first run
      */

@@ -79,7 +79,9 @@ record CheckedNode(
         }
     }
 
-    /** Whether the node has a log of this group on disk. It then waits for other nodes with logs, and founds no group. */
+    /**
+     * Whether the node has a log of this group on disk. It then waits for other nodes with logs, and founds no group.
+     */
     boolean hasLog(Group group) {
         String[] files =
                 home.resolve("data/log-" + group.name()).toFile().list((folder, name) -> name.endsWith(".snapshot"));

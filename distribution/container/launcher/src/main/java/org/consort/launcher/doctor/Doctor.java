@@ -64,7 +64,10 @@ public final class Doctor {
         System.out.println("   do: " + finding.remedy());
     }
 
-    /** Finds problems in the files of a node and at its seeds. Adds what else was found at the seeds to the list of outcomes. */
+    /**
+     * Finds problems in the files of a node and at its seeds. Adds what else was found at the seeds to the list of
+     * outcomes.
+     */
     static List<Finding> findings(CheckedNode node, List<String> outcomes) throws IOException, InterruptedException {
         List<Finding> found = new ArrayList<>(FileChecks.read(node));
         if (!node.name().isEmpty()) {

@@ -19,8 +19,8 @@ import org.consort.spi.transport.Transport;
 import org.consort.spi.transport.TransportFactory;
 
 /**
- * Asks which member is at an address, by the node's own transport but from another port. This only greets the addresses and opens no link, so the
- * group does not notice it. Answers arrive on the transport's thread.
+ * Asks which member is at an address, by the node's own transport but from another port. This only greets the addresses
+ * and opens no link, so the group does not notice it. Answers arrive on the transport's thread.
  */
 final class SeedProbe implements ChannelHandler {
 

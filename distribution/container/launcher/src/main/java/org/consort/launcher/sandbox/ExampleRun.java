@@ -18,8 +18,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.consort.internal.FileTrees;
 
 /**
- * Runs the example of a guide in three processes, and replaces those that are killed. Each process gets its number and the ports of all, prints one
- * result, and ends when its standard input is closed.
+ * Runs the example of a guide in three processes, and replaces those that are killed. Each process gets its number and
+ * the ports of all, prints one result, and ends when its standard input is closed.
  */
 public final class ExampleRun {
 

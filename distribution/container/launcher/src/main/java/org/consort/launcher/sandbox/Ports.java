@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds free ports of the loopback, each only once. They are reserved until this is closed. They will probably still be free a moment later; if one
- * is not, the container reports it.
+ * Finds free ports of the loopback, each only once. They are reserved until this is closed. They will probably still be
+ * free a moment later; if one is not, the container reports it.
  */
 final class Ports implements AutoCloseable {
 

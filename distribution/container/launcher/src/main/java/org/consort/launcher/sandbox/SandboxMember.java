@@ -25,7 +25,10 @@ record SandboxMember(String name, Path home) {
 
     private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
 
-    /** The members share one machine. With G1's defaults, each would grow to 2 GB under load, and copy recent writes again and again. */
+    /**
+     * The members share one machine. With G1's defaults, each would grow to 2 GB under load, and copy recent writes
+     * again and again.
+     */
     private static final String SMALL_HEAP = "-XX:MaxNewSize=128m -XX:GCTimeRatio=3 -XX:MaxTenuringThreshold=1";
 
     /** Their compilers share its cores, too, so they have to begin early. */
@@ -132,7 +135,10 @@ record SandboxMember(String name, Path home) {
         return ContainerProcess.start(base, home, List.of(jvmOptions().split(" ")));
     }
 
-    /** Huge pages, because after {@code kill -9} the others wait until the kernel has freed the memory: 0.2 s for a gigabyte of small pages. */
+    /**
+     * Huge pages, because after {@code kill -9} the others wait until the kernel has freed the memory: 0.2 s for a
+     * gigabyte of small pages.
+     */
     private static String jvmOptions() throws IOException {
         boolean mustAskForHugePages = Files.isReadable(HUGE_PAGES)
                 && Files.readAllLines(HUGE_PAGES).toString().contains("[madvise]");

@@ -39,7 +39,10 @@ record SandboxReport(String command, String name, Path folder) {
         System.out.println("'" + command + " " + name + " stop" + option() + "' stops it");
     }
 
-    /** Prints the state of all members. Returns exit code 0 if all are in one group, 1 if none runs, and 2 if something is wrong. */
+    /**
+     * Prints the state of all members. Returns exit code 0 if all are in one group, 1 if none runs, and 2 if something
+     * is wrong.
+     */
     int status(List<SandboxMember> sandboxMembers) throws IOException {
         TextTable table = new TextTable(List.of("node", "home", "address", "console", "state"));
         int running = 0;

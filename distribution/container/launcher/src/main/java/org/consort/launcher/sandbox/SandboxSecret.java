@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The secret that encrypts the sandbox's group. Without one, every user of this machine could join the group, and deploy code to it.
+ * The secret that encrypts the sandbox's group. Without one, every user of this machine could join the group, and
+ * deploy code to it.
  *
  * @param level the setting {@code security}
  * @param lines the content of the secrets file

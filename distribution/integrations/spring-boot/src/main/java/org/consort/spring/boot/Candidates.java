@@ -41,7 +41,10 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** The application's candidates, one for each election that an annotation names. They start after the web server, and withdraw before it stops. */
+/**
+ * The application's candidates, one for each election that an annotation names. They start after the web server, and
+ * withdraw before it stops.
+ */
 final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
 
     private static final Logger LOG = LoggerFactory.getLogger(Candidates.class);
@@ -63,7 +66,10 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
         threads.setDaemon(true);
     }
 
-    /** A full search of Spring's own beans would slow down the start. Its package also has applications, such as PetClinic. */
+    /**
+     * A full search of Spring's own beans would slow down the start. Its package also has applications, such as
+     * PetClinic.
+     */
     static <A extends Annotation> Map<Method, A> annotatedMethods(Class<?> type, Class<A> annotation) {
         MethodIntrospector.MetadataLookup<A> lookup =
                 method -> AnnotatedElementUtils.findMergedAnnotation(method, annotation);
@@ -97,7 +103,10 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
         }
     }
 
-    /** Refuses a bean whose {@link Leader} method was hidden behind its declared type at the start, and so would never run. */
+    /**
+     * Refuses a bean whose {@link Leader} method was hidden behind its declared type at the start, and so would never
+     * run.
+     */
     void checkKnown(Class<?> type) {
         annotatedMethods(type, Leader.class).forEach((method, election) -> {
             Candidate candidate = candidates.get(resolve(election.value()));

@@ -27,7 +27,10 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** Provides a {@link Node}, its {@link Group}, and an adapter for each framework on the class path, unless the application has its own. */
+/**
+ * Provides a {@link Node}, its {@link Group}, and an adapter for each framework on the class path, unless the
+ * application has its own.
+ */
 @AutoConfiguration
 public class ConsortAutoConfiguration {
 

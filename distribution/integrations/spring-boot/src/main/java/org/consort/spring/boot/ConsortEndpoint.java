@@ -18,7 +18,10 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.lang.Nullable;
 
-/** The Actuator endpoint with the lists of the console. It can force a group only if {@code management.endpoint.consort.access} is {@code unrestricted}. */
+/**
+ * The Actuator endpoint with the lists of the console. It can force a group only if
+ * {@code management.endpoint.consort.access} is {@code unrestricted}.
+ */
 @WebEndpoint(id = "consort", defaultAccess = Access.READ_ONLY)
 public class ConsortEndpoint {
 
@@ -64,7 +67,8 @@ public class ConsortEndpoint {
     }
 
     /**
-     * {@linkplain Group#changeStack(ProtocolStack, Force) Forces} a blocked group to continue with the instances in reach. What only the others have is lost.
+     * {@linkplain Group#changeStack(ProtocolStack, Force) Forces} a blocked group to continue with the instances in
+     * reach. What only the others have is lost.
      *
      * @param force must be true. A request without a body could come from a form of another web site
      */

@@ -213,7 +213,10 @@ final class ConsortProperties {
         }
     }
 
-    /** The properties that one of Consort's messages is about: those whose keys it quotes, or else those whose values it has. */
+    /**
+     * The properties that one of Consort's messages is about: those whose keys it quotes, or else those whose values it
+     * has.
+     */
     private String propertiesIn(String message) {
         Map<String, String> all =
                 new TreeMap<>(Map.of("consort.node.name", values.node().name(), "consort.data", values.data()));

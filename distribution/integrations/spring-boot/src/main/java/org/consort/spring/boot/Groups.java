@@ -11,8 +11,8 @@ import org.consort.Member;
 record Groups(List<Group> all) {
 
     /**
-     * The health status of the worst group. It is meant for readiness, so it stays UP once a node has had the group's data. All instances block together,
-     * and would take the whole application out of service.
+     * The health status of the worst group. It is meant for readiness, so it stays UP once a node has had the group's
+     * data. All instances block together, and would take the whole application out of service.
      */
     String status() {
         if (all.stream().anyMatch(group -> group.state() == Group.State.LEFT)) {

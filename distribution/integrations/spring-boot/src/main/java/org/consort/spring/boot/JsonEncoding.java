@@ -1,9 +1,5 @@
 package org.consort.spring.boot;
 
-import tools.jackson.databind.module.SimpleModule;
-import tools.jackson.databind.ValueDeserializer;
-import tools.jackson.databind.DeserializationContext;
-import tools.jackson.core.JsonParser;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.reflect.Type;
@@ -17,15 +13,20 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
+import tools.jackson.databind.module.SimpleModule;
 
 /**
- * Encodes ordinary beans with a copy of the application's Jackson mapper. The copy ignores unknown properties, so that a bean can change between two
- * deployments. It allows neither polymorphic typing by class name, nor properties of type {@link Class}.
+ * Encodes ordinary beans with a copy of the application's Jackson mapper. The copy ignores unknown properties, so that
+ * a bean can change between two deployments. It allows neither polymorphic typing by class name, nor properties of type
+ * {@link Class}.
  */
 final class JsonEncoding implements ValueEncoding {
 
@@ -136,7 +137,8 @@ final class JsonEncoding implements ValueEncoding {
         private static final class NoClass extends com.fasterxml.jackson.databind.JsonDeserializer<Class<?>> {
             @Override
             public Class<?> deserialize(
-                    com.fasterxml.jackson.core.JsonParser in, com.fasterxml.jackson.databind.DeserializationContext context) {
+                    com.fasterxml.jackson.core.JsonParser in,
+                    com.fasterxml.jackson.databind.DeserializationContext context) {
                 throw new IllegalArgumentException(NO_CLASSES);
             }
         }

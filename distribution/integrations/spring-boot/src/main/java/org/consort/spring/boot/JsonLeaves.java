@@ -11,12 +11,17 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The values in a JSON document by their paths, without nulls. The elements of an array share a path, because a set has no order. */
+/**
+ * The values in a JSON document by their paths, without nulls. The elements of an array share a path, because a set has
+ * no order.
+ */
 final class JsonLeaves {
 
     private final Map<String, Set<Object>> leaves = new TreeMap<>();
 
-    /** @param tree maps, lists, strings, booleans and numbers, of which those with a fraction are {@link BigDecimal}s */
+    /**
+     * @param tree maps, lists, strings, booleans and numbers, of which those with a fraction are {@link BigDecimal}s
+     */
     JsonLeaves(@Nullable Object tree) {
         add("$", tree);
     }

@@ -8,11 +8,12 @@ import java.lang.annotation.Target;
 import org.consort.objects.Lease;
 
 /**
- * Runs a method of a bean each time that this instance becomes the leader of an election. An election has at most one such method. It returns
- * {@code void}, and has no parameter or a {@link Lease}.
+ * Runs a method of a bean each time that this instance becomes the leader of an election. An election has at most one
+ * such method. It returns {@code void}, and has no parameter or a {@link Lease}.
  *
- * <p>The method has its own thread, which is interrupted when leadership is lost or the application stops. It must then end. If it returns earlier, the
- * instance remains leader. If it throws, the instance steps down, and enters the election again after a second.
+ * <p>The method has its own thread, which is interrupted when leadership is lost or the application stops. It must then
+ * end. If it returns earlier, the instance remains leader. If it throws, the instance steps down, and enters the
+ * election again after a second.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -20,11 +20,12 @@ import org.springframework.boot.availability.LivenessState;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * Fails the application's liveness while only a restart can help: a member has ended unasked, or is stuck. It polls, because after an
- * {@code OutOfMemoryError} an event may never arrive.
+ * Fails the application's liveness while only a restart can help: a member has ended unasked, or is stuck. It polls,
+ * because after an {@code OutOfMemoryError} an event may never arrive.
  *
- * <p>That error can break any thread or library without a trace. So once the heap has been full, each member has to show that it still works, by
- * completing reads. A blocked member is exempt, because it may have the only copy of the state; so is one that still waits for its group.
+ * <p>That error can break any thread or library without a trace. So once the heap has been full, each member has to
+ * show that it still works, by completing reads. A blocked member is exempt, because it may have the only copy of the
+ * state; so is one that still waits for its group.
  */
 final class Liveness implements AutoCloseable {
 
@@ -41,7 +42,10 @@ final class Liveness implements AutoCloseable {
     private final Thread checks;
     private final Map<Group, CompletableFuture<?>> reads = new HashMap<>();
 
-    /** The JVM clears soft references before it throws an {@code OutOfMemoryError}. Until then, each check keeps this one in use. */
+    /**
+     * The JVM clears soft references before it throws an {@code OutOfMemoryError}. Until then, each check keeps this
+     * one in use.
+     */
     private final SoftReference<Object> heapHasRoom = new SoftReference<>(new Object());
 
     private int silentChecks;

@@ -127,7 +127,8 @@ class JsonEncodingTest {
                 () -> DistributedMap.of(group, "c", String.class, ByClass.class).put("k", new ByClass()));
         assertRefused(
                 "must not choose a class",
-                () -> DistributedMap.of(group, "w", String.class, WithClass.class).put("k", new WithClass()));
+                () -> DistributedMap.of(group, "w", String.class, WithClass.class)
+                        .put("k", new WithClass()));
     }
 
     static class Counted {

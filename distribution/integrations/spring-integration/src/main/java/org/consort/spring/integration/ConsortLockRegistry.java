@@ -11,8 +11,8 @@ import org.springframework.integration.support.locks.LockRegistry;
 /**
  * Gives Spring Integration the {@link DistributedLock}s of a group. Thread-safe.
  *
- * <p>A lock is held for as long as its member is in the group, so there is no time to live to renew, and no cache to expire. A holder that was cut off
- * gets a {@link LockLostException} when it unlocks, or locks again.
+ * <p>A lock is held for as long as its member is in the group, so there is no time to live to renew, and no cache to
+ * expire. A holder that was cut off gets a {@link LockLostException} when it unlocks, or locks again.
  */
 public final class ConsortLockRegistry implements LockRegistry {
 
@@ -26,9 +26,11 @@ public final class ConsortLockRegistry implements LockRegistry {
     }
 
     /**
-     * Returns the lock of this name. A key that is not a valid name, for example because it exceeds 256 bytes, is replaced with its hash.
+     * Returns the lock of this name. A key that is not a valid name, for example because it exceeds 256 bytes, is
+     * replaced with its hash.
      *
-     * @throws IllegalArgumentException if the key is not a string. The text of other objects may differ between processes
+     * @throws IllegalArgumentException if the key is not a string. The text of other objects may differ between
+     *     processes
      */
     @Override
     public DistributedLock obtain(Object key) {

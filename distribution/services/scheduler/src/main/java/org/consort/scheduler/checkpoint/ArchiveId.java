@@ -7,7 +7,8 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
 
 /**
- * Identifies an archive of a job's directory. It is also the name of the file, so a member can verify its copy without any other information.
+ * Identifies an archive of a job's directory. It is also the name of the file, so a member can verify its copy without
+ * any other information.
  *
  * @param job the id of the job
  * @param token of the attempt that wrote it, or the revision at which the upload of an input was announced

@@ -29,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The archives on this member's disk. An archive gets its name only when it is complete and synced. If there is no space for the last one of an
- * attempt, it is a link to the job's directory, which is packed whenever it is read. Thread-safe.
+ * The archives on this member's disk. An archive gets its name only when it is complete and synced. If there is no
+ * space for the last one of an attempt, it is a link to the job's directory, which is packed whenever it is read.
+ * Thread-safe.
  */
 public final class CheckpointStore {
 
@@ -144,7 +145,8 @@ public final class CheckpointStore {
     }
 
     /**
-     * Packs a directory, and gives up as soon as the condition no longer holds. The copy is neither digested nor synced yet, so this is fast.
+     * Packs a directory, and gives up as soon as the condition no longer holds. The copy is neither digested nor synced
+     * yet, so this is fast.
      *
      * @throws IOException also if it has foreign files
      */
@@ -156,7 +158,10 @@ public final class CheckpointStore {
         });
     }
 
-    /** Like {@link #pack}, but needs no space. The directory must stay as it is while this store {@linkplain #linked links} to it. */
+    /**
+     * Like {@link #pack}, but needs no space. The directory must stay as it is while this store {@linkplain #linked
+     * links} to it.
+     */
     public Draft link(JobDirectory source) throws IOException {
         Tar.inspect(source.path()).checkedBytes();
         return new Draft(Files.createSymbolicLink(directory.resolve(UUID.randomUUID() + PARTIAL), source.path()));

@@ -37,7 +37,10 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
-/** Copies archives between members with direct messages, which bypass the log. The receiver pulls, so its disk sets the pace. Thread-safe. */
+/**
+ * Copies archives between members with direct messages, which bypass the log. The receiver pulls, so its disk sets the
+ * pace. Thread-safe.
+ */
 public final class CheckpointTransfer implements AutoCloseable {
 
     private static final int CHUNK_BYTES = 256 << 10;
@@ -84,7 +87,8 @@ public final class CheckpointTransfer implements AutoCloseable {
     }
 
     /**
-     * Returns true when a member has a verified copy of this member's archive on its disk, or false if it has no scheduler.
+     * Returns true when a member has a verified copy of this member's archive on its disk, or false if it has no
+     * scheduler.
      *
      * @param hasAlternative whether to give up early if the member stops reading, as it does if its disk hangs
      */
@@ -109,8 +113,9 @@ public final class CheckpointTransfer implements AutoCloseable {
     }
 
     /**
-     * Writes an archive from the disks of its holders, which may include this member. If one fails, the next continues. The last bytes are written
-     * only if the digest is right. If it is not, the holders that were used have deleted their damaged copies, so another try may succeed.
+     * Writes an archive from the disks of its holders, which may include this member. If one fails, the next continues.
+     * The last bytes are written only if the digest is right. If it is not, the holders that were used have deleted
+     * their damaged copies, so another try may succeed.
      */
     public void read(ArchiveId id, long bytes, List<MemberId> holders, OutputStream out)
             throws IOException, InterruptedException {

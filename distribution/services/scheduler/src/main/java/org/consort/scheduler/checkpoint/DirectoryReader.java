@@ -7,7 +7,10 @@ import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import org.consort.internal.Tar;
 
-/** Reads chunks of archives that exist only as directories. Each reader asks for them in order, so its {@code tar} keeps running. Thread-safe. */
+/**
+ * Reads chunks of archives that exist only as directories. Each reader asks for them in order, so its {@code tar} keeps
+ * running. Thread-safe.
+ */
 final class DirectoryReader {
 
     private static final int MAX_IDLE = 16;

@@ -31,7 +31,10 @@ import org.consort.internal.Tar;
 import org.consort.scheduler.CheckpointPolicy;
 import org.jspecify.annotations.Nullable;
 
-/** A job's own directory on this member. It tells when the command has written a checkpoint. It never changes a file while the command runs. */
+/**
+ * A job's own directory on this member. It tells when the command has written a checkpoint. It never changes a file
+ * while the command runs.
+ */
 public record JobDirectory(Path path) {
 
     /** A file is taken as changed if any of these has. */
@@ -116,8 +119,8 @@ public record JobDirectory(Path path) {
     }
 
     /**
-     * After the command's end, repairs what would keep the directory from being packed, or from being used elsewhere. Returns the files that it has
-     * deleted for that.
+     * After the command's end, repairs what would keep the directory from being packed, or from being used elsewhere.
+     * Returns the files that it has deleted for that.
      */
     public List<Path> tidy() throws IOException {
         // A failure shows in the next step.
@@ -152,8 +155,8 @@ public record JobDirectory(Path path) {
     }
 
     /**
-     * Deletes whatever a job has made, and returns whether that has worked. Unlike Java's methods, {@code rm} can't be led elsewhere by a directory that
-     * is swapped for a link, and handles trees of any depth.
+     * Deletes whatever a job has made, and returns whether that has worked. Unlike Java's methods, {@code rm} can't be
+     * led elsewhere by a directory that is swapped for a link, and handles trees of any depth.
      */
     public static boolean remove(Path tree) throws IOException {
         if (!Files.exists(tree, LinkOption.NOFOLLOW_LINKS) || run(tree, "rm", "-rf")) {

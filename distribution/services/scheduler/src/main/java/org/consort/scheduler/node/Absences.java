@@ -12,8 +12,9 @@ import org.consort.MemberId;
 import org.consort.View;
 
 /**
- * Decides when the member of an attempt is lost. One that was excluded because it was silent may only have lost its network for a moment, and its
- * processes still run. So it gets some time to rejoin. Runs on the thread of the {@link JobRunner}.
+ * Decides when the member of an attempt is lost. One that was excluded because it was silent may only have lost its
+ * network for a moment, and its processes still run. So it gets some time to rejoin. Runs on the thread of the
+ * {@link JobRunner}.
  */
 final class Absences {
 
@@ -38,12 +39,18 @@ final class Absences {
     private long timeoutNanos;
     private long settleNanos;
 
-    /** Since when this member has seen the group work without a break; the revision is {@link Long#MAX_VALUE} while it does not. */
+    /**
+     * Since when this member has seen the group work without a break; the revision is {@link Long#MAX_VALUE} while it
+     * does not.
+     */
     private long workingSinceNanos;
 
     private long workingSinceRevision = Long.MAX_VALUE;
 
-    /** The nodes that have been members with a scheduler since then. The first views don't count, because they may list nodes that have not returned. */
+    /**
+     * The nodes that have been members with a scheduler since then. The first views don't count, because they may list
+     * nodes that have not returned.
+     */
     private final Set<String> seen = new HashSet<>();
 
     Absences(Group group, JobTable table) {
@@ -51,7 +58,10 @@ final class Absences {
         this.table = table;
     }
 
-    /** The group does not work now, or has not for a moment. Time counts only while it does, because nobody can rejoin otherwise. */
+    /**
+     * The group does not work now, or has not for a moment. Time counts only while it does, because nobody can rejoin
+     * otherwise.
+     */
     void interrupt() {
         workingSinceRevision = Long.MAX_VALUE;
         sinceNanos = new HashMap<>();

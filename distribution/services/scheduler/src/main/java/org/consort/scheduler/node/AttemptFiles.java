@@ -31,7 +31,10 @@ import org.consort.spi.Blocking;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Restores a job's own directory before its command starts, and saves it as checkpoints and as the result. The methods block. Not thread-safe. */
+/**
+ * Restores a job's own directory before its command starts, and saves it as checkpoints and as the result. The methods
+ * block. Not thread-safe.
+ */
 final class AttemptFiles {
 
     private static final Logger LOG = LoggerFactory.getLogger(AttemptFiles.class);
@@ -74,7 +77,10 @@ final class AttemptFiles {
         return origin;
     }
 
-    /** Unpacks the newest archive that a member has, and returns it. Without one, the directory is empty. Fails if the attempt is stopped meanwhile. */
+    /**
+     * Unpacks the newest archive that a member has, and returns it. Without one, the directory is empty. Fails if the
+     * attempt is stopped meanwhile.
+     */
     Optional<Manifest> restore(CompletableFuture<?> stop) throws IOException, InterruptedException {
         // This replica has applied the start of the attempt, so no earlier one can add a checkpoint.
         CheckpointRow row = context.table().checkpoints().known(job.id());
@@ -126,7 +132,9 @@ final class AttemptFiles {
                         : ", because no member has an intact copy of the later " + newest.name());
     }
 
-    /** Saves checkpoints until the command has ended. If it writes them faster than they are copied, some are skipped. */
+    /**
+     * Saves checkpoints until the command has ended. If it writes them faster than they are copied, some are skipped.
+     */
     void saveWhileRunning(CommandProcess process) throws InterruptedException {
         while (!Blocking.await(process.ended(), Math.max(backoffNanos, restUntilNanos - System.nanoTime()))) {
             try {
@@ -207,7 +215,8 @@ final class AttemptFiles {
     }
 
     /**
-     * After the command's end, adds the checkpoint that is not committed yet. After a hand-over, that is the directory as it is now.
+     * After the command's end, adds the checkpoint that is not committed yet. After a hand-over, that is the directory
+     * as it is now.
      *
      * @param wasGentle whether the command has left no half-written file
      */
@@ -266,7 +275,10 @@ final class AttemptFiles {
                 + attempt.member().name();
     }
 
-    /** Copies the last archives as far as that is possible now. They are committed in any case, since no later ones will come. */
+    /**
+     * Copies the last archives as far as that is possible now. They are committed in any case, since no later ones will
+     * come.
+     */
     AttemptResult copy(AttemptResult ended) throws InterruptedException {
         if (context.group().state() != Group.State.ACTIVE) {
             return ended;
@@ -387,7 +399,10 @@ final class AttemptFiles {
         problem = newProblem;
     }
 
-    /** A request would wait for as long as the group is blocked, and the command may end meanwhile. Repeating it is safe. */
+    /**
+     * A request would wait for as long as the group is blocked, and the command may end meanwhile. Repeating it is
+     * safe.
+     */
     private void requireGroup() throws IOException {
         if (context.group().state() != Group.State.ACTIVE) {
             throw new IOException("this member can't reach its group");

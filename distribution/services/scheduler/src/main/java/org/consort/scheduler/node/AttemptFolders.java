@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The folders in which attempts run at this member, each named after its job and token. A folder is deleted only when the table shows that nobody
- * needs it. So the files of a job that was lost here survive a restart of the node. Thread-safe.
+ * The folders in which attempts run at this member, each named after its job and token. A folder is deleted only when
+ * the table shows that nobody needs it. So the files of a job that was lost here survive a restart of the node.
+ * Thread-safe.
  */
 record AttemptFolders(Path root) {
 

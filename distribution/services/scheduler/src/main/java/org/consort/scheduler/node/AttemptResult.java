@@ -15,8 +15,8 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
 /**
- * How an attempt has ended, with everything that its last transition records. It is also kept on the member's disk until then, so a node that stops
- * while its group is blocked records it after its restart.
+ * How an attempt has ended, with everything that its last transition records. It is also kept on the member's disk
+ * until then, so a node that stops while its group is blocked records it after its restart.
  *
  * @param archives its last checkpoint and its result, as far as they are new, in that order
  * @param note what is wrong with these
@@ -65,7 +65,9 @@ record AttemptResult(Cause cause, ExitStatus status, List<Manifest> archives, St
         return next.state() == Job.State.CANCELLED ? next : JobLifecycle.noted(next, note);
     }
 
-    /** The next state of a job that other members have queued again or given up meanwhile. Empty if this adds nothing. */
+    /**
+     * The next state of a job that other members have queued again or given up meanwhile. Empty if this adds nothing.
+     */
     Optional<Job> late(Job job, Instant now) {
         if (job.state() == Job.State.QUEUED) {
             return cause == Cause.FAULT ? Optional.empty() : Optional.of(next(job, now));

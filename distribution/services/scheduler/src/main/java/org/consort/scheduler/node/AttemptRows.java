@@ -16,11 +16,12 @@ import org.consort.scheduler.Job;
 import org.consort.scheduler.node.CheckpointRow.Manifest;
 
 /**
- * Records who has started a job, and who has written its files. Any member can rewrite the job's own row, but none can forge the writer, version or
- * revisions of a row.
+ * Records who has started a job, and who has written its files. Any member can rewrite the job's own row, but none can
+ * forge the writer, version or revisions of a row.
  *
- * <p>Each start has an empty row. The submission creates the first. A member that starts the job writes that row a second time, and creates the next
- * one in the same entry. Any other write breaks this chain, and the job does not start again.
+ * <p>Each start has an empty row. The submission creates the first. A member that starts the job writes that row a
+ * second time, and creates the next one in the same entry. Any other write breaks this chain, and the job does not
+ * start again.
  */
 final class AttemptRows {
 
@@ -64,8 +65,8 @@ final class AttemptRows {
     }
 
     /**
-     * Whether a job has an attempt left, and the members of all earlier starts have left the group or stopped them. Only such a member or an operator
-     * can say that a start has used no attempt.
+     * Whether a job has an attempt left, and the members of all earlier starts have left the group or stopped them.
+     * Only such a member or an operator can say that a start has used no attempt.
      */
     boolean allowStart(Job job, View view, Predicate<String> isOperator) {
         long previous = row(Key.of(job.id())).map(Row::revision).orElse(0L);

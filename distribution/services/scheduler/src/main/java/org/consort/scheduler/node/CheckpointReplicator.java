@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps enough copies of each archive. On its own thread, it regularly compares this member's disk with the table: it deletes obsolete archives,
- * corrects the lists of holders, and replaces lost copies. Thread-safe.
+ * Keeps enough copies of each archive. On its own thread, it regularly compares this member's disk with the table: it
+ * deletes obsolete archives, corrects the lists of holders, and replaces lost copies. Thread-safe.
  */
 final class CheckpointReplicator implements AutoCloseable {
 
@@ -214,7 +214,10 @@ final class CheckpointReplicator implements AutoCloseable {
         }
     }
 
-    /** The first holder replaces lost copies. When their members return, the last one gives up its copy, unless the job still changes them. */
+    /**
+     * The first holder replaces lost copies. When their members return, the last one gives up its copy, unless the job
+     * still changes them.
+     */
     private void correctCopies(Manifest archive, List<Member> members) throws IOException, InterruptedException {
         List<Member> holders = archive.holdersAmong(members);
         int own = holders.stream().map(Member::id).toList().indexOf(group.self());

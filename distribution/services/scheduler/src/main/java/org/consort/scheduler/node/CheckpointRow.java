@@ -137,7 +137,10 @@ record CheckpointRow(List<Manifest> committed, long sequence, long token, String
         return available(members).stream().filter(acceptable(attempt)::contains).findFirst();
     }
 
-    /** After a planned stop, the attempt's number is the same, and its member will return. So the job does not go back to an earlier checkpoint. */
+    /**
+     * After a planned stop, the attempt's number is the same, and its member will return. So the job does not go back
+     * to an earlier checkpoint.
+     */
     private List<Manifest> acceptable(int attempt) {
         return committed.stream()
                 .limit(1)

@@ -17,7 +17,10 @@ import org.consort.database.TransactionContext;
 import org.consort.scheduler.checkpoint.ArchiveId;
 import org.consort.spi.MalformedException;
 
-/** The {@link CheckpointRow} of each job. {@link JobTable} deletes it when the job is cancelled, or ends with nothing to keep. Thread-safe. */
+/**
+ * The {@link CheckpointRow} of each job. {@link JobTable} deletes it when the job is cancelled, or ends with nothing to
+ * keep. Thread-safe.
+ */
 final class CheckpointTable {
 
     static final String NAME = "scheduler.checkpoints";
@@ -28,7 +31,9 @@ final class CheckpointTable {
         this.database = database;
     }
 
-    /** Changes the row of a running job, and returns it. Returns empty, and changes nothing, if this attempt is over. */
+    /**
+     * Changes the row of a running job, and returns it. Returns empty, and changes nothing, if this attempt is over.
+     */
     CompletableFuture<Optional<CheckpointRow>> update(String id, long token, UnaryOperator<CheckpointRow> change) {
         return database.transact(session -> {
             if (!isRunning(session.get(JobTable.JOBS, Key.of(id)), token)) {
@@ -116,7 +121,10 @@ final class CheckpointTable {
                         .isPresent();
     }
 
-    /** Whether {@linkplain #isGarbage garbage} may be a job's last checkpoint, whose commit was lost when the group was founded again, restored or forced. */
+    /**
+     * Whether {@linkplain #isGarbage garbage} may be a job's last checkpoint, whose commit was lost when the group was
+     * founded again, restored or forced.
+     */
     boolean isOrphaned(ArchiveId archive) {
         if (archive.token() >= database.tokenBase()) {
             return false;

@@ -17,8 +17,9 @@ import org.consort.scheduler.checkpoint.JobDirectory;
 import org.consort.spi.Blocking;
 
 /**
- * Finds the jobs that this machine can't run, so that it leaves them to others. It checks what it can before it takes a job, and backs off if a
- * start has failed all the same. Runs on the thread of the {@link JobRunner}; the checks run on workers, because a file system may hang.
+ * Finds the jobs that this machine can't run, so that it leaves them to others. It checks what it can before it takes a
+ * job, and backs off if a start has failed all the same. Runs on the thread of the {@link JobRunner}; the checks run on
+ * workers, because a file system may hang.
  */
 final class Declines {
 

@@ -13,7 +13,10 @@ import java.util.stream.Collectors;
 import org.consort.Group;
 import org.consort.scheduler.Job;
 
-/** Decides when a member that is stopping has handed its jobs over. {@link #check} runs on the thread of the {@link JobRunner}; the rest on any. */
+/**
+ * Decides when a member that is stopping has handed its jobs over. {@link #check} runs on the thread of the
+ * {@link JobRunner}; the rest on any.
+ */
 final class Departure {
 
     /** How long a hand-over waits to see whether the members that run jobs are stopping too. */
@@ -77,7 +80,10 @@ final class Departure {
         return done.isDone() ? Optional.empty() : Optional.of(waitsFor);
     }
 
-    /** @param inactiveNanos for how long the group has not worked here. Without it, the next scheduler records the results */
+    /**
+     * @param inactiveNanos for how long the group has not worked here. Without it, the next scheduler records the
+     *     results
+     */
     void check(Work work, long inactiveNanos) {
         boolean hasGroup = group.state() != Group.State.LEFT && inactiveNanos <= BLOCKED_NANOS;
         Set<String> open = new TreeSet<>();
@@ -123,7 +129,10 @@ final class Departure {
                 .isPresent();
     }
 
-    /** If several nodes stop together, each stays while the others need it: for the copies of their checkpoints, and for a majority. */
+    /**
+     * If several nodes stop together, each stays while the others need it: for the copies of their checkpoints, and for
+     * a majority.
+     */
     private boolean mayBeHandedOver(Job job) {
         return System.nanoTime() - beganNanos < TOGETHER_NANOS
                 || job.attempt().orElseThrow().slots().keySet().stream()

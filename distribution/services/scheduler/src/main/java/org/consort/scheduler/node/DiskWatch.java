@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps jobs from filling the disk of their directories, which may also have the group's log. It pauses all commands when half of the reserve is
- * used, until all of it is free again. A command can take the rest between two looks, so a ballast file is deleted then. Thread-safe.
+ * Keeps jobs from filling the disk of their directories, which may also have the group's log. It pauses all commands
+ * when half of the reserve is used, until all of it is free again. A command can take the rest between two looks, so a
+ * ballast file is deleted then. Thread-safe.
  */
 final class DiskWatch {
 
@@ -107,7 +108,10 @@ final class DiskWatch {
         }
     }
 
-    /** A write that is under way would take the space of the ballast too. A command that is ending is not held, so it may have to be killed. */
+    /**
+     * A write that is under way would take the space of the ballast too. A command that is ending is not held, so it
+     * may have to be killed.
+     */
     private void makeRoom(boolean isCritical) throws IOException {
         if (isCritical) {
             commands.stream()

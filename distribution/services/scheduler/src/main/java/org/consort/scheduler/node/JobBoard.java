@@ -12,7 +12,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.consort.scheduler.Job;
 
-/** This member's copy of all jobs, kept up to date by a watch. The jobs of each state are in the order of their submission. Not thread-safe. */
+/**
+ * This member's copy of all jobs, kept up to date by a watch. The jobs of each state are in the order of their
+ * submission. Not thread-safe.
+ */
 final class JobBoard {
 
     private static final int BATCH_SIZE = 100;

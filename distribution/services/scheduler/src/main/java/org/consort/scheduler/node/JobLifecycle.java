@@ -45,8 +45,10 @@ final class JobLifecycle {
     /** Returns the job as written by the log entry of this revision. */
     static Job written(Job job, long revision) {
         Optional<Attempt> attempt = job.attempt()
-                .map(last -> last.token() == THIS_ENTRY ? with(last, revision, last.cancelled(), last.returned()) : last);
-        return inSameState(job, job.index() == THIS_ENTRY ? revision : job.index(), attempt, job.detail(), job.archives());
+                .map(last ->
+                        last.token() == THIS_ENTRY ? with(last, revision, last.cancelled(), last.returned()) : last);
+        return inSameState(
+                job, job.index() == THIS_ENTRY ? revision : job.index(), attempt, job.detail(), job.archives());
     }
 
     /** A member has taken the job. */
@@ -77,8 +79,9 @@ final class JobLifecycle {
     }
 
     /**
-     * Its member was missing when the group began to work again, and may have been stopped on purpose. A job that may run twice is queued again,
-     * without using up an attempt. Any other has to wait for that member, which knows how it has ended.
+     * Its member was missing when the group began to work again, and may have been stopped on purpose. A job that may
+     * run twice is queued again, without using up an attempt. Any other has to wait for that member, which knows how it
+     * has ended.
      */
     static Optional<Job> missed(Job job, Instant now) {
         String why = "member " + job.attempt().orElseThrow().member().name() + " has not returned with the group";
@@ -112,7 +115,10 @@ final class JobLifecycle {
                 : with(job, QUEUED, with(last, last.token(), false, true), why);
     }
 
-    /** The job was cancelled: a queued job ends at once, a running one soon. A finished one is only marked, so that its files are deleted. */
+    /**
+     * The job was cancelled: a queued job ends at once, a running one soon. A finished one is only marked, so that its
+     * files are deleted.
+     */
     static Job cancelled(Job job, Instant now) {
         if (job.state() == QUEUED) {
             return finished(job, CANCELLED, ExitStatus.because("cancelled while queued"), now);
@@ -141,8 +147,9 @@ final class JobLifecycle {
     }
 
     /**
-     * Whether a member that was in the group at this log index has left it. That is so if a later view does not have the member, or if a view has a
-     * later incarnation of its node. An earlier view without the member proves nothing, because the member may have joined since.
+     * Whether a member that was in the group at this log index has left it. That is so if a later view does not have
+     * the member, or if a view has a later incarnation of its node. An earlier view without the member proves nothing,
+     * because the member may have joined since.
      */
     static boolean hasLeft(MemberId member, long index, View view) {
         boolean isBack = view.member(member.name())
@@ -191,7 +198,15 @@ final class JobLifecycle {
     private static Job inSameState(
             Job job, long index, Optional<Attempt> attempt, String detail, List<Job.Archive> archives) {
         return new Job(
-                job.spec(), index, job.state(), attempt, job.submitted(), job.ended(), job.exitCode(), detail, archives);
+                job.spec(),
+                index,
+                job.state(),
+                attempt,
+                job.submitted(),
+                job.ended(),
+                job.exitCode(),
+                detail,
+                archives);
     }
 
     private static Job with(Job job, Job.State state, Attempt attempt, String why) {

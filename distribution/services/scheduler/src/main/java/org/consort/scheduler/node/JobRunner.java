@@ -46,11 +46,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs jobs at this member. Whenever something has changed, it checks all jobs and requests the next transition of each that needs one: it takes
- * queued jobs while it has free slots, records the results of its own jobs, and handles jobs whose member has left. All members see the same jobs and
- * may request the same transition; the table carries it out once.
+ * Runs jobs at this member. Whenever something has changed, it checks all jobs and requests the next transition of each
+ * that needs one: it takes queued jobs while it has free slots, records the results of its own jobs, and handles jobs
+ * whose member has left. All members see the same jobs and may request the same transition; the table carries it out
+ * once.
  *
- * <p>All decisions are made on one dedicated thread. Apart from the attempts that run here, the fields are only a cache of the table.
+ * <p>All decisions are made on one dedicated thread. Apart from the attempts that run here, the fields are only a cache
+ * of the table.
  */
 final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
 
@@ -129,8 +131,9 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     /**
-     * Takes no more jobs, and has those that use this member continue elsewhere. They have half of the time to exit, and the rest is for their last
-     * checkpoints. Returns what is still to be done. Any thread may call this, again and again.
+     * Takes no more jobs, and has those that use this member continue elsewhere. They have half of the time to exit,
+     * and the rest is for their last checkpoints. Returns what is still to be done. Any thread may call this, again and
+     * again.
      */
     Optional<String> handOver(Duration limit) {
         if (departure.begin(limit)) {
@@ -149,7 +152,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         }
     }
 
-    /** For each job with checkpoints that runs here, the seconds since its last one, or since its start if that is later. Any thread. */
+    /**
+     * For each job with checkpoints that runs here, the seconds since its last one, or since its start if that is
+     * later. Any thread.
+     */
     Map<String, Double> checkpointAges() {
         return slots.values().stream()
                 .map(JobSlot::job)
@@ -303,7 +309,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         return slot.isIdle();
     }
 
-    /** Records the outcome of an attempt that the group has given up, unless a later one has begun. Returns whether nothing is left to do. */
+    /**
+     * Records the outcome of an attempt that the group has given up, unless a later one has begun. Returns whether
+     * nothing is left to do.
+     */
     private boolean reportLate(String id) {
         if (slots.containsKey(id)
                 || !table.tablesExist()
@@ -348,7 +357,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         }
     }
 
-    /** The end of an attempt of this node that has no slot: one of an earlier scheduler, or one whose request got no answer. */
+    /**
+     * The end of an attempt of this node that has no slot: one of an earlier scheduler, or one whose request got no
+     * answer.
+     */
     private AttemptResult endOf(Job job) {
         Job.Attempt attempt = job.attempt().orElseThrow();
         Job.Attempt requested = unanswered.get(job.id());
@@ -372,7 +384,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         }
     }
 
-    /** Everybody who can join the group can have commands run by its members. At the level {@code none}, that is each user of this machine. */
+    /**
+     * Everybody who can join the group can have commands run by its members. At the level {@code none}, that is each
+     * user of this machine.
+     */
     private void refuseIfUnprotected(ProtocolStack stack) {
         boolean isOpen = capacity.slots() > 0
                 && !capacity.unprotected()
@@ -408,8 +423,8 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     /**
-     * Gives the free slots to the oldest jobs that may run here. A job with several ranks reserves them as they become free, so that later jobs can't
-     * starve it. All members prefer the same job, so reservations can't deadlock.
+     * Gives the free slots to the oldest jobs that may run here. A job with several ranks reserves them as they become
+     * free, so that later jobs can't starve it. All members prefer the same job, so reservations can't deadlock.
      */
     private void startJobs(Member self) {
         declines.beginRound();
@@ -630,7 +645,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         }
     }
 
-    /** Requests a transition of a job, once for each of its revisions. A request that was refused for lack of space or members is repeated. */
+    /**
+     * Requests a transition of a job, once for each of its revisions. A request that was refused for lack of space or
+     * members is repeated.
+     */
     private CompletableFuture<Outcome<CommitResult>> change(VersionedJob was, Job next, Optional<JobOutput> output) {
         return change(was, next, output, Transaction.builder());
     }
@@ -662,7 +680,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         return Optional.ofNullable(slots.get(id)).flatMap(JobSlot::output);
     }
 
-    /** Hands the jobs over, if that takes only seconds. If the group refuses the reports, the next scheduler at this node makes them. */
+    /**
+     * Hands the jobs over, if that takes only seconds. If the group refuses the reports, the next scheduler at this
+     * node makes them.
+     */
     void handOverQuickly() {
         handOver(Duration.ofSeconds(CLOSE_SECONDS));
         Blocking.awaitUninterruptibly(departure.done(), TimeUnit.SECONDS.toNanos(CLOSE_SECONDS));

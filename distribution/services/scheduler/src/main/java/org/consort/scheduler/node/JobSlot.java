@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An attempt whose command runs at this member, from the request for it until its result is in the table. A worker thread restores the directory,
- * runs the command and saves the directory. Thread-safe.
+ * An attempt whose command runs at this member, from the request for it until its result is in the table. A worker
+ * thread restores the directory, runs the command and saves the directory. Thread-safe.
  */
 final class JobSlot {
 
@@ -200,7 +200,10 @@ final class JobSlot {
         stop(new Stop(Cause.FAULT, why, CommandProcess.GRACE));
     }
 
-    /** Ends the attempt without SIGTERM. Another may be running, whose files on shared storage a last checkpoint would overwrite. */
+    /**
+     * Ends the attempt without SIGTERM. Another may be running, whose files on shared storage a last checkpoint would
+     * overwrite.
+     */
     void kill(String why) {
         fault.complete(why);
         stop(new Stop(Cause.FAULT, why, Duration.ZERO));
@@ -247,7 +250,9 @@ final class JobSlot {
         return result.isDone() ? Optional.of(Blocking.join(result)) : Optional.empty();
     }
 
-    /** The outcome as far as it is known, while the files may still be being saved. Empty until the command has ended. */
+    /**
+     * The outcome as far as it is known, while the files may still be being saved. Empty until the command has ended.
+     */
     Optional<AttemptResult> outcomeSoFar() {
         return result().or(() -> known);
     }

@@ -40,14 +40,18 @@ import org.slf4j.LoggerFactory;
 /**
  * The jobs of a group, as rows of its replicated database.
  *
- * <p>Each change is one entry of the group's log, under the condition that the job has not changed since the change was decided. So only one of the
- * members that want to take a job gets it, and each attempt ends once, even if some members were partitioned or paused, or are late.
+ * <p>Each change is one entry of the group's log, under the condition that the job has not changed since the change was
+ * decided. So only one of the members that want to take a job gets it, and each attempt ends once, even if some members
+ * were partitioned or paused, or are late.
  */
 final class JobTable {
 
     static final String JOBS = "scheduler.jobs";
     static final String OUTPUT = "scheduler.output";
-    /** The digest of each job that may still be started. Only its submitter writes this row, whereas any member may rewrite the job. Also has the {@link AttemptRows}. */
+    /**
+     * The digest of each job that may still be started. Only its submitter writes this row, whereas any member may
+     * rewrite the job. Also has the {@link AttemptRows}.
+     */
     static final String SUBMISSIONS = "scheduler.submissions";
 
     private static final List<String> TABLES =
@@ -106,7 +110,10 @@ final class JobTable {
         return database.tokenBase();
     }
 
-    /** Who has submitted exactly this job, as the log records it. Empty if nobody has, or if it must not be started again. */
+    /**
+     * Who has submitted exactly this job, as the log records it. Empty if nobody has, or if it must not be started
+     * again.
+     */
     Optional<MemberId> submitter(JobSpec spec) {
         return database.get(SUBMISSIONS, Key.of(spec.id()))
                 .filter(row -> row.value().equals(ByteBuffer.wrap(JobText.digest(spec))))
@@ -125,7 +132,10 @@ final class JobTable {
         return database.get(JOBS, Key.of(id)).filter(JobTable::awaitsReport).flatMap(JobTable::version);
     }
 
-    /** Whether another node has ended a job's last attempt, so that its own member may still have its outcome and its last files. */
+    /**
+     * Whether another node has ended a job's last attempt, so that its own member may still have its outcome and its
+     * last files.
+     */
     static boolean awaitsReport(Row row) {
         return version(row)
                 .map(VersionedJob::job)
@@ -185,7 +195,10 @@ final class JobTable {
                 CheckpointRow.EMPTY.with(input, List.of()).write());
     }
 
-    /** Has the members keep an input that has no job yet, for some time or until {@link #endUpload}. Returns the token for its archive. */
+    /**
+     * Has the members keep an input that has no job yet, for some time or until {@link #endUpload}. Returns the token
+     * for its archive.
+     */
     CompletableFuture<Long> beginUpload(String id, Duration longest) {
         Transaction announcement = Transaction.builder()
                 .put(SUBMISSIONS, AttemptRows.upload(id), new byte[0], longest)
@@ -263,7 +276,10 @@ final class JobTable {
         return Outcome.of(database.submit(all.build()));
     }
 
-    /** Begins the transaction that records the end of an attempt, with the archives that the job keeps. A success needs only its result. */
+    /**
+     * Begins the transaction that records the end of an attempt, with the archives that the job keeps. A success needs
+     * only its result.
+     */
     Transaction.Builder keepFiles(Job next, AttemptResult how, List<Member> members) {
         Transaction.Builder all = Transaction.builder();
         if (next.state() == Job.State.CANCELLED
@@ -340,7 +356,10 @@ final class JobTable {
         }
     }
 
-    /** Runs a transaction. If its body rejects the request, the future fails with that, not with the database's error code. */
+    /**
+     * Runs a transaction. If its body rejects the request, the future fails with that, not with the database's error
+     * code.
+     */
     private CompletableFuture<Job> transact(TransactionContext.Body<Job> body) {
         return prepared()
                 .thenCompose(made -> Outcome.of(database.transact(body)))

@@ -10,7 +10,8 @@ import org.consort.scheduler.node.CheckpointRow.Manifest;
 import org.consort.spi.ByteWriter;
 
 /**
- * What a job needs of a machine. Jobs that need the same are declined for the same reason, so a sweep of thousands is checked only once.
+ * What a job needs of a machine. Jobs that need the same are declined for the same reason, so a sweep of thousands is
+ * checked only once.
  *
  * @param bytes the size of the directory that it starts in
  */

@@ -30,8 +30,9 @@ import org.consort.database.WatchListener;
 import org.consort.scheduler.JobSpec;
 
 /**
- * One row for each member with a scheduler: how many slots it has, which jobs it declines, and how many slots it keeps free for a job with several ranks. Such a job starts in one
- * transaction, on the condition that the offers which it uses are unchanged. So it gets all its slots or none. Thread-safe.
+ * One row for each member with a scheduler: how many slots it has, which jobs it declines, and how many slots it keeps
+ * free for a job with several ranks. Such a job starts in one transaction, on the condition that the offers which it
+ * uses are unchanged. So it gets all its slots or none. Thread-safe.
  */
 final class OfferTable {
 
@@ -124,7 +125,10 @@ final class OfferTable {
                             "needs a slot on a member in security.operators, because other members run what it starts or saves");
         }
 
-        /** Assigns the ranks to the first member and as few others as possible. Empty if they have not reserved enough slots. */
+        /**
+         * Assigns the ranks to the first member and as few others as possible. Empty if they have not reserved enough
+         * slots.
+         */
         Map<MemberId, Integer> place(VersionedJob queued, MemberId first) {
             List<Published> sorted = all.stream()
                     .filter(each -> queued.job().spec().target().allows(each.member()))
@@ -187,7 +191,10 @@ final class OfferTable {
                         .map(offer -> new Published(member, offer, row.revision())));
     }
 
-    /** Writes an offer. If it replaces a reservation, it fails if that job has started meanwhile, since the slots are then not free. */
+    /**
+     * Writes an offer. If it replaces a reservation, it fails if that job has started meanwhile, since the slots are
+     * then not free.
+     */
     CompletableFuture<Outcome<CommitResult>> publish(Member self, Offer offer, Optional<Offer> replaced) {
         Transaction.Builder write = Transaction.builder();
         replaced.ifPresent(old -> write.ifRevision(JobTable.JOBS, Key.of(old.job()), old.revision()));

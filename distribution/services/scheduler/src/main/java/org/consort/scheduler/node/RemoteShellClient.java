@@ -38,9 +38,10 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
 
 /**
- * Lets the command of a job with several ranks start processes on the other members of its attempt. It provides a host file, and the script
- * {@code consort-rsh}, which {@code mpirun} uses instead of {@code ssh}. The script leaves its requests in a {@link Mailbox}, so it needs neither a
- * port nor credentials. A request is repeated until it is answered, so the attempt survives a short exclusion of a member. Thread-safe.
+ * Lets the command of a job with several ranks start processes on the other members of its attempt. It provides a host
+ * file, and the script {@code consort-rsh}, which {@code mpirun} uses instead of {@code ssh}. The script leaves its
+ * requests in a {@link Mailbox}, so it needs neither a port nor credentials. A request is repeated until it is
+ * answered, so the attempt survives a short exclusion of a member. Thread-safe.
  */
 final class RemoteShellClient implements AutoCloseable {
 
@@ -104,7 +105,8 @@ final class RemoteShellClient implements AutoCloseable {
     }
 
     /**
-     * Has the other members restore the job's directory, unless the attempt is stopped first. Returns the variables for the command.
+     * Has the other members restore the job's directory, unless the attempt is stopped first. Returns the variables for
+     * the command.
      *
      * @param visible where the command sees this client's folder
      */
@@ -128,10 +130,7 @@ final class RemoteShellClient implements AutoCloseable {
 
     /** The request is rejected as soon as the member no longer has the attempt. */
     private void watch(MemberId member) {
-        ask(
-                        member,
-                        RemoteShellServer.request(job, RemoteShellServer.Type.WATCH)
-                                .buffer())
+        ask(member, RemoteShellServer.request(job, RemoteShellServer.Type.WATCH).buffer())
                 .thenAccept(reply -> stopping.accept(
                         member.name(), Duration.ofMillis(ByteReader.of(reply).getLong(0, Integer.MAX_VALUE))));
     }
@@ -159,7 +158,10 @@ final class RemoteShellClient implements AutoCloseable {
         return variables;
     }
 
-    /** Only this member can start daemons, they must stay in the foreground, and a slot is not a particular core. The end of a pause is no news. */
+    /**
+     * Only this member can start daemons, they must stay in the foreground, and a slot is not a particular core. The
+     * end of a pause is no news.
+     */
     private static Map<String, String> openMpi4(String hosts) {
         return Map.of(
                 "OMPI_MCA_orte_default_hostfile", hosts,
@@ -229,8 +231,9 @@ final class RemoteShellClient implements AutoCloseable {
     }
 
     /**
-     * Ends the attempt's processes on all members. This also finds out whether they were all there until the end: {@code mpirun} may notice a dead
-     * member before the group does, and its exit code must then not count as the job's result.
+     * Ends the attempt's processes on all members. This also finds out whether they were all there until the end:
+     * {@code mpirun} may notice a dead member before the group does, and its exit code must then not count as the job's
+     * result.
      *
      * @param fault completes when a member is lost. The others then have a few more seconds
      * @param grace how long their processes have to exit
@@ -261,22 +264,21 @@ final class RemoteShellClient implements AutoCloseable {
             return;
         }
         MemberId now = group.view().member(member.name()).map(Member::id).orElse(member);
-        Outcome.of(messenger.to(now).ask(request.duplicate(), ASK_TIMEOUT))
-                .thenAccept(outcome -> {
-                    if (outcome instanceof Outcome.Done<ByteBuffer> done) {
-                        reply.complete(done.value());
-                    } else if (outcome instanceof Outcome.Rejected<ByteBuffer> rejected) {
-                        failed(member, rejected.exception());
-                        reply.completeExceptionally(rejected.exception());
-                    } else if (hasNoScheduler(now, outcome)) {
-                        IOException failure = new IOException("its scheduler was stopped");
-                        failed(member, failure);
-                        reply.completeExceptionally(failure);
-                    } else {
-                        CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
-                                .execute(() -> ask(member, request, reply));
-                    }
-                });
+        Outcome.of(messenger.to(now).ask(request.duplicate(), ASK_TIMEOUT)).thenAccept(outcome -> {
+            if (outcome instanceof Outcome.Done<ByteBuffer> done) {
+                reply.complete(done.value());
+            } else if (outcome instanceof Outcome.Rejected<ByteBuffer> rejected) {
+                failed(member, rejected.exception());
+                reply.completeExceptionally(rejected.exception());
+            } else if (hasNoScheduler(now, outcome)) {
+                IOException failure = new IOException("its scheduler was stopped");
+                failed(member, failure);
+                reply.completeExceptionally(failure);
+            } else {
+                CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+                        .execute(() -> ask(member, request, reply));
+            }
+        });
     }
 
     /** The reason is the same for a member that is not in the view. One that has rejoined keeps its receivers. */

@@ -33,9 +33,9 @@ import org.consort.spi.MalformedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the commands of a {@link RemoteShellClient} in the slots that this member has reserved for its job. It uses the job as it was when this member
- * checked its submitter, because any member can rewrite the row. A repeated request is executed only once. Runs on the thread of the
- * {@link JobRunner}.
+ * Runs the commands of a {@link RemoteShellClient} in the slots that this member has reserved for its job. It uses the
+ * job as it was when this member checked its submitter, because any member can rewrite the row. A repeated request is
+ * executed only once. Runs on the thread of the {@link JobRunner}.
  */
 final class RemoteShellServer {
 
@@ -51,7 +51,10 @@ final class RemoteShellServer {
     enum Type {
         /** Restores an archive, if there is one. The reply is empty, or says why that has failed. */
         PREPARE,
-        /** Is answered when this member stops, with the milliseconds that jobs have to exit. It is rejected when the attempt ends here. */
+        /**
+         * Is answered when this member stops, with the milliseconds that jobs have to exit. It is rejected when the
+         * attempt ends here.
+         */
         WATCH,
         /** Runs a line. The reply has the exit code and the output. */
         RUN,

@@ -27,7 +27,10 @@ import org.consort.scheduler.node.OfferTable.Offers;
 import org.consort.spi.MalformedException;
 import org.consort.spi.ValueFuture;
 
-/** The API for users. It writes submissions and cancellations to the table, where the {@link JobRunner} of each member finds them. */
+/**
+ * The API for users. It writes submissions and cancellations to the table, where the {@link JobRunner} of each member
+ * finds them.
+ */
 final class SchedulerApi implements Scheduler, AutoCloseable {
 
     private final JobTable table;

@@ -41,8 +41,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The scheduler of a group at this node. There is one for each configuration of the factory PID {@code org.consort.scheduler}, and none without.
- * While the {@link Group} is a service, the scheduler is open, and registered as a service with the property {@code consort.group}.
+ * The scheduler of a group at this node. There is one for each configuration of the factory PID
+ * {@code org.consort.scheduler}, and none without. While the {@link Group} is a service, the scheduler is open, and
+ * registered as a service with the property {@code consort.group}.
  */
 @Component(
         service = ComponentStatus.class,
@@ -172,7 +173,10 @@ public final class SchedulerComponent
         return context.registerService(type.getName(), service, properties);
     }
 
-    /** The home, any of its parts that are links, the secrets that it was created from, and those that its configurations name. */
+    /**
+     * The home, any of its parts that are links, the secrets that it was created from, and those that its
+     * configurations name.
+     */
     private Set<Path> secrets(Path home) {
         Set<Path> paths = new HashSet<>(Set.of(home));
         Stream.of("etc", "secrets", "run", "cache", "log", "deploy").forEach(part -> paths.add(home.resolve(part)));

@@ -6,8 +6,8 @@ import org.consort.MemberId;
 import org.consort.ProtocolStack;
 
 /**
- * Knows which jobs were written before the group was protected, as far as this scheduler has seen it. Anybody could write any content then, so only the
- * revision of a job can tell. Thread-safe.
+ * Knows which jobs were written before the group was protected, as far as this scheduler has seen it. Anybody could
+ * write any content then, so only the revision of a job can tell. Thread-safe.
  */
 final class UnprotectedWrites {
 
@@ -22,7 +22,10 @@ final class UnprotectedWrites {
         this.table = table;
     }
 
-    /** Notes the stack that the group runs on. A node that has rejoined can't know when that changed, and leaves the old jobs to those that do. */
+    /**
+     * Notes the stack that the group runs on. A node that has rejoined can't know when that changed, and leaves the old
+     * jobs to those that do.
+     */
     void observe(ProtocolStack stack, MemberId self) {
         lock.lock();
         try {

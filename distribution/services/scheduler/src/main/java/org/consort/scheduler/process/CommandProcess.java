@@ -94,7 +94,8 @@ public final class CommandProcess {
     /**
      * Starts a command with the directory, variables and limits of a job. Blocks until it runs.
      *
-     * @throws IOException if this machine can't start it, for example because it lacks the directory. The command has then not run
+     * @throws IOException if this machine can't start it, for example because it lacks the directory. The command has
+     *     then not run
      */
     public static CommandProcess start(Job job, Invocation invocation, Containment.Launcher launcher)
             throws IOException {
@@ -154,12 +155,10 @@ public final class CommandProcess {
     }
 
     private void limit(Duration time) {
-        end.copy()
-                .orTimeout(time.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionally(timeout -> {
-                    end("killed at its time limit of " + time.toMillis() / 1000.0 + " s", GRACE);
-                    return "";
-                });
+        end.copy().orTimeout(time.toMillis(), TimeUnit.MILLISECONDS).exceptionally(timeout -> {
+            end("killed at its time limit of " + time.toMillis() / 1000.0 + " s", GRACE);
+            return "";
+        });
     }
 
     /** Completes, on a separate thread, when the command and all its processes have ended. */
@@ -168,8 +167,8 @@ public final class CommandProcess {
     }
 
     /**
-     * Sends SIGTERM to all processes, at a moment when none writes a checkpoint, and kills those that are left after the grace period. A later call
-     * can only shorten that. Does not block.
+     * Sends SIGTERM to all processes, at a moment when none writes a checkpoint, and kills those that are left after
+     * the grace period. A later call can only shorten that. Does not block.
      */
     public void end(String why, Duration grace) {
         killAfterNanos.accumulateAndGet(System.nanoTime() - createdNanos + grace.toNanos(), Math::min);
@@ -202,8 +201,8 @@ public final class CommandProcess {
     }
 
     /**
-     * Stops all processes. Returns true if they are stopped, and none writes a checkpoint. That lasts until {@link #resume}, which must follow in any
-     * case, or until the command {@linkplain #isEnding is ending}.
+     * Stops all processes. Returns true if they are stopped, and none writes a checkpoint. That lasts until
+     * {@link #resume}, which must follow in any case, or until the command {@linkplain #isEnding is ending}.
      */
     public boolean pause() throws IOException {
         isPaused = true;
@@ -222,7 +221,10 @@ public final class CommandProcess {
         }
     }
 
-    /** Keeps all processes stopped or lets them continue, apart from any {@link #pause}. A command that is ending is not held. Does not block. */
+    /**
+     * Keeps all processes stopped or lets them continue, apart from any {@link #pause}. A command that is ending is not
+     * held. Does not block.
+     */
     public void hold(boolean isWanted) {
         if (isWanted || isHeld) {
             isHeld = isWanted;
@@ -251,7 +253,10 @@ public final class CommandProcess {
         return awaitStopped(true) && openCheckpoint().isEmpty();
     }
 
-    /** A process may never stop: it can wait for a disk, or for a child that was stopped before it could execute its program. */
+    /**
+     * A process may never stop: it can wait for a disk, or for a child that was stopped before it could execute its
+     * program.
+     */
     private boolean awaitStopped(boolean wanted) throws IOException {
         long beganNanos = System.nanoTime();
         while (true) {
@@ -378,7 +383,10 @@ public final class CommandProcess {
         }
     }
 
-    /** Without a namespace, the command can kill its guard. No other process gets the guard's ID while its session has members. */
+    /**
+     * Without a namespace, the command can kill its guard. No other process gets the guard's ID while its session has
+     * members.
+     */
     private void killOrphans() {
         try {
             long beganNanos = System.nanoTime();

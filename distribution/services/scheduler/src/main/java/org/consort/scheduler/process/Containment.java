@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How commands are kept apart from the node and from each other. Each runs under {@code guard.sh}, in namespaces for processes, mounts and IPC of
- * its own. Thread-safe.
+ * How commands are kept apart from the node and from each other. Each runs under {@code guard.sh}, in namespaces for
+ * processes, mounts and IPC of its own. Thread-safe.
  */
 public final class Containment {
 

@@ -18,11 +18,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A directory in which a command leaves requests for the node. A request is the file {@code NAME.request}. Its reply is the file {@code NAME.output},
- * and then a line with an exit code in the named pipe {@code NAME.exit}.
+ * A directory in which a command leaves requests for the node. A request is the file {@code NAME.request}. Its reply is
+ * the file {@code NAME.output}, and then a line with an exit code in the named pipe {@code NAME.exit}.
  *
- * <p>The command can put anything there, and the node can see more than it. So the directory is opened before the command starts, each file is
- * opened relative to it, and no link is followed. Not thread-safe.
+ * <p>The command can put anything there, and the node can see more than it. So the directory is opened before the
+ * command starts, each file is opened relative to it, and no link is followed. Not thread-safe.
  */
 public final class Mailbox implements AutoCloseable {
 

@@ -20,8 +20,8 @@ import java.util.Optional;
 import org.consort.internal.FileTrees;
 
 /**
- * The processes of a command at one moment, as {@code /proc} of Linux shows them: the descendants of its guard, and the others in the guard's session.
- * In a PID namespace, those are all. Zombies are left out.
+ * The processes of a command at one moment, as {@code /proc} of Linux shows them: the descendants of its guard, and the
+ * others in the guard's session. In a PID namespace, those are all. Zombies are left out.
  */
 record ProcessTree(List<Path> processes) {
 

@@ -14,8 +14,8 @@ import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 
 /**
- * A bundle of a feature that misbehaves on demand. It obeys files next to its container's home, named {@code HOME-BUNDLE-VERSION.BEHAVIOUR}. It
- * appends each start to the file {@code starts}, which all homes share.
+ * A bundle of a feature that misbehaves on demand. It obeys files next to its container's home, named
+ * {@code HOME-BUNDLE-VERSION.BEHAVIOUR}. It appends each start to the file {@code starts}, which all homes share.
  */
 public class Plugin implements BundleActivator {
 

@@ -16,9 +16,9 @@ import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.context.SeedSources;
 
 /**
- * Where to look for the group: the configured seeds, with the current addresses of each source in its place. {@code dns:HOST:PORT} stands
- * for all addresses of a name, {@code file:PATH} for the lines of a file. Every request for the addresses starts another lookup on a worker
- * thread, for as long as the member runs. Group's thread.
+ * Where to look for the group: the configured seeds, with the current addresses of each source in its place.
+ * {@code dns:HOST:PORT} stands for all addresses of a name, {@code file:PATH} for the lines of a file. Every request
+ * for the addresses starts another lookup on a worker thread, for as long as the member runs. Group's thread.
  */
 public final class Discovery {
 
@@ -76,7 +76,10 @@ public final class Discovery {
         return found.map(Found::missing).orElse(Map.of());
     }
 
-    /** Does nothing while a lookup runs, or if the listing has had one a moment ago. The listing gives a lookup up, because a full heap may have lost its result. */
+    /**
+     * Does nothing while a lookup runs, or if the listing has had one a moment ago. The listing gives a lookup up,
+     * because a full heap may have lost its result.
+     */
     void startLookup() {
         long beganNanos = context.now();
         boolean isLost = listing.isEnabled() && beganNanos > nextLookupNanos + listing.leaseNanos();

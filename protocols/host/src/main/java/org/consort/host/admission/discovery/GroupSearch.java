@@ -23,8 +23,8 @@ import org.consort.host.kernel.peers.Peers;
 import org.consort.spi.transport.ChannelHandler;
 
 /**
- * Looks for the group in rounds. In each round it dials every known address, and then names the nodes that answered one after the other,
- * so that they can be asked. {@link Seeds} keeps the answers. Group's thread.
+ * Looks for the group in rounds. In each round it dials every known address, and then names the nodes that answered one
+ * after the other, so that they can be asked. {@link Seeds} keeps the answers. Group's thread.
  */
 public final class GroupSearch {
 
@@ -274,7 +274,9 @@ public final class GroupSearch {
         return rounds;
     }
 
-    /** Delays the next round: briefly at first, when all nodes of a group start together; longer while nobody answers. */
+    /**
+     * Delays the next round: briefly at first, when all nodes of a group start together; longer while nobody answers.
+     */
     public void pause(long nowNanos) {
         long pause =
                 rounds <= QUICK_ROUNDS ? retryNanos / 10 : retryNanos * Math.min(SLOWEST_FACTOR, rounds / QUICK_ROUNDS);
@@ -299,7 +301,10 @@ public final class GroupSearch {
 
     // ---- a first seed that has forgotten the members
 
-    /** At every tick of a member. Dials the first seed while no node is known there, so that a new process there does not found a second group. */
+    /**
+     * At every tick of a member. Dials the first seed while no node is known there, so that a new process there does
+     * not found a second group.
+     */
     public void probeFirstSeed(long nowNanos) {
         if (foundDelayNanos == 0 || seeds.isFirst()) {
             isProbing = false;
@@ -375,9 +380,9 @@ public final class GroupSearch {
     }
 
     /**
-     * Another node that is not in the group asks this one. It may found the group when it has the answer. So this node has to ask it, too, before it founds
-     * the group itself. Where seeds are looked up, nodes may know different ones. So this node passes the addresses of those that have asked on to those that
-     * ask later.
+     * Another node that is not in the group asks this one. It may found the group when it has the answer. So this node
+     * has to ask it, too, before it founds the group itself. Where seeds are looked up, nodes may know different ones.
+     * So this node passes the addresses of those that have asked on to those that ask later.
      */
     public List<String> onJoinRequest(Member asking) {
         List<String> others = discovery.looksUp()

@@ -14,7 +14,10 @@ import org.consort.host.kernel.context.MembershipListener;
 import org.consort.host.kernel.peers.NetworkPaths;
 import org.consort.host.kernel.peers.Peers;
 
-/** Dials the seeds and the lost members from time to time, so that a member meets the other side of a partition. Group's thread. */
+/**
+ * Dials the seeds and the lost members from time to time, so that a member meets the other side of a partition. Group's
+ * thread.
+ */
 public final class PartitionProbe implements MembershipListener {
 
     private static final long PROBE_FACTOR = 10;

@@ -22,8 +22,8 @@ import org.consort.host.base.wire.StateCopy;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 
 /**
- * What a node that looks for its group knows about each address: who is there, or why nobody is. That is the input of the {@link
- * RecoveryPolicy}. Group's thread.
+ * What a node that looks for its group knows about each address: who is there, or why nobody is. That is the input of
+ * the {@link RecoveryPolicy}. Group's thread.
  */
 public final class Seeds {
 
@@ -256,7 +256,9 @@ public final class Seeds {
         return all.values().stream().noneMatch(seed -> seed.status == Status.OPEN || seed.status == Status.FOUND);
     }
 
-    /** The copies that were found in this round, by the name of the node, or by its address if the name is not known. */
+    /**
+     * The copies that were found in this round, by the name of the node, or by its address if the name is not known.
+     */
     public Map<String, StateCopy> copies() {
         Map<String, StateCopy> copies = new HashMap<>();
         for (Seed seed : existing()) {
@@ -279,8 +281,8 @@ public final class Seeds {
     }
 
     /**
-     * Called at the end of a round in place of {@link #unheard} if the {@link Listing} is enabled. Returns why nodes that have not answered may have the
-     * group; empty if there are none.
+     * Called at the end of a round in place of {@link #unheard} if the {@link Listing} is enabled. Returns why nodes
+     * that have not answered may have the group; empty if there are none.
      *
      * @param isFounder false if this node has retained state
      */
@@ -308,7 +310,10 @@ public final class Seeds {
         return others().size() + 1 < quorum;
     }
 
-    /** Called at the end of a round. Returns these nodes and those that other nodes remember, unless they have answered, and adds to these doubts. */
+    /**
+     * Called at the end of a round. Returns these nodes and those that other nodes remember, unless they have answered,
+     * and adds to these doubts.
+     */
     public Unheard unheard(Set<String> former, Set<Doubt> known) {
         Set<String> names = new TreeSet<>(former);
         all.values().forEach(seed -> names.addAll(seed.others));
@@ -358,7 +363,10 @@ public final class Seeds {
                 .toList();
     }
 
-    /** Why the group was not found yet, for the operator: the answers, what to correct if that is known, and the given reason. */
+    /**
+     * Why the group was not found yet, for the operator: the answers, what to correct if that is known, and the given
+     * reason.
+     */
     public String explain(String why) {
         String answers = Stream.concat(
                         missing.entrySet().stream(),
@@ -377,8 +385,8 @@ public final class Seeds {
     }
 
     /**
-     * Advice for a group whose state is lost. It names {@code found=always} only if no node has answered: otherwise several nodes would print it, and
-     * an operator who followed them all could found several groups.
+     * Advice for a group whose state is lost. It names {@code found=always} only if no node has answered: otherwise
+     * several nodes would print it, and an operator who followed them all could found several groups.
      */
     public String lostStateAdvice() {
         return quorum > 0

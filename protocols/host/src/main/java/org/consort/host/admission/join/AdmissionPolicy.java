@@ -19,8 +19,9 @@ import org.consort.host.kernel.state.GroupState;
 import org.consort.spi.protocol.ProtocolFactory;
 
 /**
- * The rules by which a member admits a joiner. {@link #refusal} says whether a node may join at all, and {@link #delay} whether it may do
- * so now. The joiner shows the reason to its operator, and asks again. The rules do not apply to a node that founds the group. Group's thread.
+ * The rules by which a member admits a joiner. {@link #refusal} says whether a node may join at all, and {@link #delay}
+ * whether it may do so now. The joiner shows the reason to its operator, and asks again. The rules do not apply to a
+ * node that founds the group. Group's thread.
  */
 public final class AdmissionPolicy implements MembershipListener {
 
@@ -120,7 +121,9 @@ public final class AdmissionPolicy implements MembershipListener {
         return peers.find(holder.id()).filter(PeerSummary::isAlive).isPresent() && !sameAddress;
     }
 
-    /** Why the group can't work with the joiner in the view; empty if it can. The answer may change during a transfer. */
+    /**
+     * Why the group can't work with the joiner in the view; empty if it can. The answer may change during a transfer.
+     */
     Optional<String> refusedByGroup(Member joiner, View view) {
         Optional<String> tooSmall = context.memory().refusal(joiner);
         if (tooSmall.isPresent()) {

@@ -54,15 +54,17 @@ import org.slf4j.LoggerFactory;
  * Brings this node into its group. The steps follow each other in this file:
  *
  * <ol>
- *   <li><b>Search.</b> {@link GroupSearch} dials the seeds, and this node sends a join request to each node that it meets.
- *   <li><b>Answer.</b> A member accepts the node and becomes its {@link Sponsor}, or says why not. {@link AdmissionPolicy} has the rules.
+ *   <li><b>Search.</b> {@link GroupSearch} dials the seeds, and this node sends a join request to each node that it
+ *       meets.
+ *   <li><b>Answer.</b> A member accepts the node and becomes its {@link Sponsor}, or says why not.
+ *       {@link AdmissionPolicy} has the rules.
  *   <li><b>Transfer.</b> {@link StateReceiver} receives a snapshot, and then the entries that were ordered since.
  *   <li><b>Ready.</b> The node has caught up and has links with all members. Its sponsor has the protocol admit it.
  *   <li><b>View.</b> The node applies the view that contains it, and starts its protocol.
  * </ol>
  *
- * <p>If a round of the search finds no member, the {@link RecoveryPolicy} may let the node found the group, or continue it with {@link
- * RetainedStateRestart}. If a step fails, the search begins again. Group's thread.
+ * <p>If a round of the search finds no member, the {@link RecoveryPolicy} may let the node found the group, or continue
+ * it with {@link RetainedStateRestart}. If a step fails, the search begins again. Group's thread.
  */
 public final class Joiner {
     private static final Logger LOG = LoggerFactory.getLogger(Joiner.class);
@@ -222,7 +224,8 @@ public final class Joiner {
     }
 
     /**
-     * Asks the group again over the transport that it runs on: with another incarnation of this node, if this one is on another transport.
+     * Asks the group again over the transport that it runs on: with another incarnation of this node, if this one is on
+     * another transport.
      */
     private void redirected(Seed seed, JoinResponse response) {
         seed.update(Status.TURNED_AWAY, response.why());
@@ -272,7 +275,8 @@ public final class Joiner {
     }
 
     /**
-     * Hands the rest of this node's own state over to the new state machines. Returns the reason if that is not possible.
+     * Hands the rest of this node's own state over to the new state machines. Returns the reason if that is not
+     * possible.
      *
      * @param restored how many models were restored from it already
      */
@@ -297,7 +301,10 @@ public final class Joiner {
 
     // ---- 4. ready
 
-    /** This node has caught up. Returns true if it may ask to be admitted: the members would learn of its crash from now on. */
+    /**
+     * This node has caught up. Returns true if it may ask to be admitted: the members would learn of its crash from now
+     * on.
+     */
     boolean prepareAdmission() {
         if (!membership.prepareProtocol()
                 || !crashReports.isPrepared(() -> receiver().ifPresent(coming -> coming.tick(context.now())))) {
@@ -360,7 +367,10 @@ public final class Joiner {
         return search.seeds().unheard(former, doubts);
     }
 
-    /** Who may have the state, if the lookups say who exists. A node with state needs no quorum then, as a blocked member needs none. */
+    /**
+     * Who may have the state, if the lookups say who exists. A node with state needs no quorum then, as a blocked
+     * member needs none.
+     */
     private Unheard unlisted(String doubt) {
         if (retained.index() == 0 && search.seeds().areTooFew()) {
             return new Unheard(Set.of(), Set.of(Doubt.TOO_FEW_NODES));
@@ -437,7 +447,9 @@ public final class Joiner {
         denied = Optional.empty();
     }
 
-    /** An operator knows that nobody else has newer state. Returns false if this node has retained none, or is joining. */
+    /**
+     * An operator knows that nobody else has newer state. Returns false if this node has retained none, or is joining.
+     */
     public boolean forceRetained(
             ProtocolStack wanted, Force how, CompletableFuture<Outcome<StackChangeResult>> outcome) {
         return receiver == null && retainedRestart.forceRetained(wanted, how, outcome);

@@ -23,8 +23,9 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.protocol.Block;
 
 /**
- * Decides how much of the {@link RecentLog} this member keeps, and which joiners may continue from it. It keeps the entries that another
- * member, or one that was removed recently, is not known to have applied. In a durable group, the protocol keeps them. See {@code docs/internals/adr/0047-incremental-rejoin.md}. Group's thread.
+ * Decides how much of the {@link RecentLog} this member keeps, and which joiners may continue from it. It keeps the
+ * entries that another member, or one that was removed recently, is not known to have applied. In a durable group, the
+ * protocol keeps them. See {@code docs/internals/adr/0047-incremental-rejoin.md}. Group's thread.
  */
 public final class LogRetention implements MembershipListener {
 
@@ -201,7 +202,9 @@ public final class LogRetention implements MembershipListener {
                         > ABSENCE_FACTOR * context.settings().timing().suspicionNanos();
     }
 
-    /** True each time that this member has applied so much that it should report its progress before the next heartbeat. */
+    /**
+     * True each time that this member has applied so much that it should report its progress before the next heartbeat.
+     */
     public boolean takeReportDue() {
         boolean isDue = unreportedBytes >= REPORT_BYTES;
         if (isDue) {
@@ -244,8 +247,8 @@ public final class LogRetention implements MembershipListener {
     }
 
     /**
-     * Why a joiner should ask another member first; empty if it need not. This member has joined after the joiner's position, and an
-     * older one may have the missing entries. A joiner that keeps asking is served.
+     * Why a joiner should ask another member first; empty if it need not. This member has joined after the joiner's
+     * position, and an older one may have the missing entries. A joiner that keeps asking is served.
      */
     Optional<String> referral(JoinRequest request, long nowNanos) {
         LogPosition position = request.position();

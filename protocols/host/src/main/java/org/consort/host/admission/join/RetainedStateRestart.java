@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Continues the group with the state that this node has retained: if no node is in the group and none has retained more, or if an operator
- * forces it. See {@code docs/internals/adr/0041-retained-state.md}. Group's thread.
+ * Continues the group with the state that this node has retained: if no node is in the group and none has retained
+ * more, or if an operator forces it. See {@code docs/internals/adr/0041-retained-state.md}. Group's thread.
  */
 final class RetainedStateRestart {
 
@@ -90,7 +90,10 @@ final class RetainedStateRestart {
         return context.status().failureOf(retained.protocol()).isPresent();
     }
 
-    /** The stack with another protocol that is to continue: the operator's choice, or else the one before a protocol that has failed. */
+    /**
+     * The stack with another protocol that is to continue: the operator's choice, or else the one before a protocol
+     * that has failed.
+     */
     private Optional<ProtocolStack> replacement() {
         String protocol = retained.protocol();
         if (forced.isPresent()) {
@@ -170,7 +173,10 @@ final class RetainedStateRestart {
         }
     }
 
-    /** A protocol that has failed may have left a broken tail. That ends this member, but must not cost the state before the tail. */
+    /**
+     * A protocol that has failed may have left a broken tail. That ends this member, but must not cost the state before
+     * the tail.
+     */
     private boolean applyTail(long line) {
         try {
             membership.salvage(retained.tail(), line, true);

@@ -40,8 +40,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member's side of a join: it answers requests by the {@link AdmissionPolicy}, sends joiners the state, and has the protocol admit them
- * when they are ready. {@link Joiner} lists the steps. Group's thread.
+ * A member's side of a join: it answers requests by the {@link AdmissionPolicy}, sends joiners the state, and has the
+ * protocol admit them when they are ready. {@link Joiner} lists the steps. Group's thread.
  */
 public final class Sponsor implements MembershipListener {
 
@@ -307,8 +307,8 @@ public final class Sponsor implements MembershipListener {
     }
 
     /**
-     * The transfer that a joiner refers to; null if there is none. Then the joiner is told so: it hears this member's heartbeats, and would
-     * wait forever for a stream that has ended.
+     * The transfer that a joiner refers to; null if there is none. Then the joiner is told so: it hears this member's
+     * heartbeats, and would wait forever for a stream that has ended.
      */
     private @Nullable StateSender transferOf(MemberId from, long transfer, long nowNanos) {
         StateSender outgoing = transfers.get(from);
@@ -327,7 +327,10 @@ public final class Sponsor implements MembershipListener {
         return outgoing;
     }
 
-    /** A joiner is ready. It is admitted only if it is not far behind here, since the group's progress depends on all members. */
+    /**
+     * A joiner is ready. It is admitted only if it is not far behind here, since the group's progress depends on all
+     * members.
+     */
     public void ready(MemberId from, ByteReader in, long nowNanos) {
         long transfer = in.getLong();
         long epoch = in.getLong();

@@ -43,8 +43,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The receiving end of a state transfer: a joiner with a sponsor. It takes the snapshot, then the tail of the log, links with all members,
- * says that it is ready, and becomes a member with the view that contains it. Group's thread, except for restoring the models.
+ * The receiving end of a state transfer: a joiner with a sponsor. It takes the snapshot, then the tail of the log,
+ * links with all members, says that it is ready, and becomes a member with the view that contains it. Group's thread,
+ * except for restoring the models.
  */
 public final class StateReceiver implements ChunkReceiver.Owner {
 
@@ -58,7 +59,9 @@ public final class StateReceiver implements ChunkReceiver.Owner {
 
     /** A transfer without progress is reported after this many silence limits. */
     private static final int REPORT_FACTOR = 2;
-    /** It is restarted after this many. A large state may just take long to write, so each restart doubles that time. */
+    /**
+     * It is restarted after this many. A large state may just take long to write, so each restart doubles that time.
+     */
     private static final long RESTART_FACTOR = 8;
 
     private static final int DOUBLINGS_LIMIT = 8;
@@ -78,7 +81,10 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     private final long silenceLimitNanos;
     private final EarlyFrames early = new EarlyFrames(EARLY_LIMIT_BYTES);
 
-    /** The members that were asked for a link in this heartbeat interval. Asking at every tick would flood a group that many nodes join. */
+    /**
+     * The members that were asked for a link in this heartbeat interval. Asking at every tick would flood a group that
+     * many nodes join.
+     */
     private final Set<MemberId> approached = new HashSet<>();
 
     private long approachAgainNanos = Long.MIN_VALUE;
@@ -191,8 +197,9 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     }
 
     /**
-     * Restarts the join, but not while another thread works on the models. A restore that waits for more of the snapshot is aborted. One
-     * that has all of it continues, since this node may be the last with the state; a later tick finds the reason to restart again.
+     * Restarts the join, but not while another thread works on the models. A restore that waits for more of the
+     * snapshot is aborted. One that has all of it continues, since this node may be the last with the state; a later
+     * tick finds the reason to restart again.
      */
     private void abort(Runnable restartJoin) {
         ChunkReceiver from = stream;
@@ -309,8 +316,9 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     }
 
     /**
-     * A joiner applies the log no faster than its callbacks run. They would otherwise fill the memory, and stop the whole group once this
-     * node is a member. But the group does not wait for a joiner that it may have admitted already.
+     * A joiner applies the log no faster than its callbacks run. They would otherwise fill the memory, and stop the
+     * whole group once this node is a member. But the group does not wait for a joiner that it may have admitted
+     * already.
      */
     private boolean waitsForCallbacks() {
         return !hasSentReady && callbacks.lag();

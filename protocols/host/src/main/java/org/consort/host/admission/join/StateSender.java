@@ -43,7 +43,9 @@ final class StateSender {
     /** The longest time that the snapshot's writer waits for the joiner before it continues in a file. */
     private static final long WRITER_WAIT_NANOS = 1_000_000_000L;
 
-    /** How far a joiner may lag when it is admitted, unless it is far away. The group then waits for about this long. */
+    /**
+     * How far a joiner may lag when it is admitted, unless it is far away. The group then waits for about this long.
+     */
     private static final long DELAY_LIMIT_NANOS = 100_000_000L;
 
     final Member joiner;

@@ -31,10 +31,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Merges partitions when this member meets another side of its group: one that continued without it, or another line altogether. The side
- * that does not prevail yields, after asking. A member that allows it promises not to yield to the asker's line, so that the two sides
- * can't both vanish.
- * Members with logs on disk never yield; see {@link org.consort.host.durable.recovery.Replicas}. Group's thread.
+ * Merges partitions when this member meets another side of its group: one that continued without it, or another line
+ * altogether. The side that does not prevail yields, after asking. A member that allows it promises not to yield to the
+ * asker's line, so that the two sides can't both vanish. Members with logs on disk never yield; see
+ * {@link org.consort.host.durable.recovery.Replicas}. Group's thread.
  */
 public final class PartitionMerge implements MembershipListener {
 
@@ -101,8 +101,9 @@ public final class PartitionMerge implements MembershipListener {
     }
 
     /**
-     * Whether the other member has begun an epoch that this one has not. The protocol of the old epoch may exclude this member after the
-     * last entry. The view does not change then, but this member can never reach the new epoch. It has to rejoin.
+     * Whether the other member has begun an epoch that this one has not. The protocol of the old epoch may exclude this
+     * member after the last entry. The view does not change then, but this member can never reach the new epoch. It has
+     * to rejoin.
      */
     private boolean isInLaterEpoch(Heartbeat theirs) {
         return isSameSide(theirs) && theirs.copy().epoch() > state.epoch();
@@ -213,8 +214,9 @@ public final class PartitionMerge implements MembershipListener {
     }
 
     /**
-     * A member of another side asks whether it may yield to this one. An excluded member is about to give up its state itself, unless it is blocked.
-     * Then it may have the newest copy that is left, and answers those in older views like any blocked member. Otherwise each would wait for the other.
+     * A member of another side asks whether it may yield to this one. An excluded member is about to give up its state
+     * itself, unless it is blocked. Then it may have the newest copy that is left, and answers those in older views
+     * like any blocked member. Otherwise each would wait for the other.
      */
     public Reply onYieldRequest(PeerSummary from, Heartbeat theirs, long nowNanos) {
         if (context.isLeaving()) {
@@ -238,7 +240,10 @@ public final class PartitionMerge implements MembershipListener {
         return Reply.GRANT_YIELD;
     }
 
-    /** A member of a side that prevails allows this one to yield. Meanwhile this side may have changed, or promised not to. */
+    /**
+     * A member of a side that prevails allows this one to yield. Meanwhile this side may have changed, or promised not
+     * to.
+     */
     public void onYieldGrant(MemberId from, ByteReader in, long nowNanos) {
         long line = in.getLong();
         Heartbeat theirs = Heartbeat.read(in);
@@ -301,8 +306,9 @@ public final class PartitionMerge implements MembershipListener {
     }
 
     /**
-     * Ends this member if the protocol has excluded it while it leaves, or if its log is on disk. Otherwise it keeps its state until it meets a member that has
-     * the group's: the message that excluded this one may have been the last one of members that have died since.
+     * Ends this member if the protocol has excluded it while it leaves, or if its log is on disk. Otherwise it keeps
+     * its state until it meets a member that has the group's: the message that excluded this one may have been the last
+     * one of members that have died since.
      *
      * @return true if it is time to contact the members of its last view again
      */

@@ -13,16 +13,20 @@ import org.consort.MemberId;
 import org.consort.host.base.network.TransportAddress;
 
 /**
- * Who exists, according to the lookups of the seeds. With {@code unlisted.timeout.ms}, this replaces crash reports and remembered names. It works like a
- * lease (Gray and Cheriton 1989) that the platform grants by listing a node:
+ * Who exists, according to the lookups of the seeds. With {@code unlisted.timeout.ms}, this replaces crash reports and
+ * remembered names. It works like a lease (Gray and Cheriton 1989) that the platform grants by listing a node:
  *
  * <ul>
- *   <li>A lookup <em>confirms</em> this node if it lists this node, or a member that this one works with. That is good for a third of the timeout.
- *   <li>So a node that has not been listed for the whole timeout no longer serves, even if it still runs. The rest of the time allows for stale answers.
- *   <li>Any listed node may have joined other nodes, and confirm those. So all listed nodes have to answer, for half of the timeout.
+ *   <li>A lookup <em>confirms</em> this node if it lists this node, or a member that this one works with. That is good
+ *       for a third of the timeout.
+ *   <li>So a node that has not been listed for the whole timeout no longer serves, even if it still runs. The rest of
+ *       the time allows for stale answers.
+ *   <li>Any listed node may have joined other nodes, and confirm those. So all listed nodes have to answer, for half of
+ *       the timeout.
  * </ul>
  *
- * <p>See {@code docs/internals/adr/0067-the-platform-says-who-exists.md}. Addresses may be written with or without their transport. Group's thread.
+ * <p>See {@code docs/internals/adr/0067-the-platform-says-who-exists.md}. Addresses may be written with or without
+ * their transport. Group's thread.
  */
 public final class Listing {
 
@@ -98,7 +102,8 @@ public final class Listing {
     /**
      * Sets the addresses that confirm this node if they are listed.
      *
-     * @param contactNanos for each, when the node there last worked with this one. Its listing says nothing about the time after that
+     * @param contactNanos for each, when the node there last worked with this one. Its listing says nothing about the
+     *     time after that
      */
     public void confirmBy(Map<String, Long> contactNanos, long nowNanos) {
         members = keys(contactNanos.keySet());
@@ -145,7 +150,10 @@ public final class Listing {
 
     // ---- what follows from them
 
-    /** Whether the node at this address does not exist, whatever it says: the lookups have not listed it for the whole timeout. */
+    /**
+     * Whether the node at this address does not exist, whatever it says: the lookups have not listed it for the whole
+     * timeout.
+     */
     public boolean excludes(String address) {
         return isEnabled() && hasWatched() && !isListed(address);
     }
@@ -159,8 +167,10 @@ public final class Listing {
         return confirmedNanos != NEVER && !isDenied() && confirmedNanos - watchedSinceNanos >= timeoutNanos;
     }
 
-    /** Records who answers now, by address: this node, its members in reach, and other nodes that are {@linkplain #isListed listed}.
-     * Call it whenever that is known, so that changes are noticed. */
+    /**
+     * Records who answers now, by address: this node, its members in reach, and other nodes that are
+     * {@linkplain #isListed listed}. Call it whenever that is known, so that changes are noticed.
+     */
     public void answering(Map<String, MemberId> nodes, long nowNanos) {
         Map<String, MemberId> now = new HashMap<>();
         nodes.forEach((address, id) -> now.put(key(address), id));
@@ -176,8 +186,9 @@ public final class Listing {
     }
 
     /**
-     * Like {@link #doubt}, for a node that would found the group. A silent address may be that of a survivor, or of a node on a dead machine. It is taken
-     * for dead if the platform has replaced it: as many new nodes have met as {@code found.quorum} allows for, and the silent ones are no quorum.
+     * Like {@link #doubt}, for a node that would found the group. A silent address may be that of a survivor, or of a
+     * node on a dead machine. It is taken for dead if the platform has replaced it: as many new nodes have met as
+     * {@code found.quorum} allows for, and the silent ones are no quorum.
      */
     public String doubtOfFounder(int quorum, long nowNanos) {
         Set<String> silent = silent();
@@ -191,11 +202,12 @@ public final class Listing {
     }
 
     /**
-     * The other side of {@link #doubtOfFounder}: whether the listed nodes outside this member's group may found a new one.
+     * The other side of {@link #doubtOfFounder}: whether the listed nodes outside this member's group may found a new
+     * one.
      *
      * @param joiners the nodes that this member sends the state to. They are no founders
-     * @param hasLapsed whether this member has long been without a lease. It may then have missed the lookups that listed all founders, and the end of
-     *     its transfers
+     * @param hasLapsed whether this member has long been without a lease. It may then have missed the lookups that
+     *     listed all founders, and the end of its transfers
      */
     public boolean mayBeReplaced(int quorum, Stream<Member> joiners, boolean hasLapsed) {
         Set<String> together = new HashSet<>(ours.keySet());

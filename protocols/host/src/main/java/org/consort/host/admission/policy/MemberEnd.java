@@ -3,13 +3,14 @@ package org.consort.host.admission.policy;
 import org.consort.host.kernel.context.End;
 
 /**
- * The facts about a member that ends, and what follows from them for the state in its memory. A log on disk is never affected. See {@code
- * docs/internals/adr/0041-retained-state.md}.
+ * The facts about a member that ends, and what follows from them for the state in its memory. A log on disk is never
+ * affected. See {@code docs/internals/adr/0041-retained-state.md}.
  *
  * @param cause why it ends
  * @param request what its user has asked for
  * @param isDistrusted whether a model has found that its state is wrong
- * @param isHandedOver whether the other members have agreed to continue without it, and none was left out whose side of a partition may yet win
+ * @param isHandedOver whether the other members have agreed to continue without it, and none was left out whose side of
+ *     a partition may yet win
  */
 public record MemberEnd(End cause, Request request, boolean isDistrusted, boolean isHandedOver) {
 
@@ -33,7 +34,10 @@ public record MemberEnd(End cause, Request request, boolean isDistrusted, boolea
         DROP
     }
 
-    /** The state is kept unless the user drops it, or nobody may continue from it. The others may end at the same time, so their copies don't count. */
+    /**
+     * The state is kept unless the user drops it, or nobody may continue from it. The others may end at the same time,
+     * so their copies don't count.
+     */
     public Fate fate() {
         if (request == Request.LEAVE) {
             return Fate.DROP;

@@ -15,8 +15,9 @@ import org.consort.host.base.wire.StateCopy.Kind;
 import org.consort.host.base.wire.StateCopy.Side;
 
 /**
- * Decides whether a node founds its group, waits, continues with its own copy of the state, or gives that copy up. The functions are pure:
- * their callers collect the copies, and carry out the decision. See {@code docs/internals/recovery-policy.md}.
+ * Decides whether a node founds its group, waits, continues with its own copy of the state, or gives that copy up. The
+ * functions are pure: their callers collect the copies, and carry out the decision. See
+ * {@code docs/internals/recovery-policy.md}.
  */
 public final class RecoveryPolicy {
 
@@ -63,7 +64,8 @@ public final class RecoveryPolicy {
      * Decides for one node.
      *
      * @param self its name
-     * @param others the copies of the nodes that have answered, by name. A member includes those on its own side only for a forced change
+     * @param others the copies of the nodes that have answered, by name. A member includes those on its own side only
+     *     for a forced change
      * @param force present if the node need not wait for unheard nodes, or for a majority
      */
     public static Decision decide(
@@ -225,8 +227,8 @@ public final class RecoveryPolicy {
     }
 
     /**
-     * For the copy that prevails: another node whose copy and tail hold all of its entries, and more. Empty if a copy without a tail could then
-     * prevail over both.
+     * For the copy that prevails: another node whose copy and tail hold all of its entries, and more. Empty if a copy
+     * without a tail could then prevail over both.
      *
      * @param tail the progress of the own copy
      */
@@ -263,7 +265,9 @@ public final class RecoveryPolicy {
                 .thenComparing(copy -> side(copy).digest(), Long::compareUnsigned);
     }
 
-    /** The oldest view that kept a majority on only one side decides. That never changes, whichever members fail later. */
+    /**
+     * The oldest view that kept a majority on only one side decides. That never changes, whichever members fail later.
+     */
     private static long minorities(Side side, long newestView) {
         long behind = newestView - side.number();
         return behind < Long.SIZE ? side.minorities() << behind : 0;

@@ -5,7 +5,8 @@ import java.util.Set;
 /**
  * Where the group's state may be, apart from the nodes that have answered.
  *
- * @param nodes names of the nodes that may have had it. A refused connection is not an answer, because a firewall can refuse it too
+ * @param nodes names of the nodes that may have had it. A refused connection is not an answer, because a firewall can
+ *     refuse it too
  */
 public record Unheard(Set<String> nodes, Set<Doubt> doubts) {
 

@@ -208,8 +208,9 @@ public final class CrashReports implements MembershipListener {
     }
 
     /**
-     * At every tick. A node that looks for the group reports the ends of its earlier incarnations to all nodes in reach. A member reports the deaths that it
-     * knows of to the others, until there is a view without the dead: the reporter may not have reached all of them.
+     * At every tick. A node that looks for the group reports the ends of its earlier incarnations to all nodes in
+     * reach. A member reports the deaths that it knows of to the others, until there is a view without the dead: the
+     * reporter may not have reached all of them.
      */
     public void tick(long nowNanos) {
         if (nowNanos < nextAnnouncementNanos) {
@@ -319,7 +320,10 @@ public final class CrashReports implements MembershipListener {
         }
     }
 
-    /** For the message of a blocked group: sentences about the members that seem to have crashed without a report. Empty if there are none. */
+    /**
+     * For the message of a blocked group: sentences about the members that seem to have crashed without a report. Empty
+     * if there are none.
+     */
     public String missingReports() {
         String names = peers.members().stream()
                 .filter(peer -> peer.refusesConnections() && !peer.hasCrashed() && peer.crashReport() == null)
@@ -337,8 +341,8 @@ public final class CrashReports implements MembershipListener {
     // ---- while this node is a member, or about to become one
 
     /**
-     * Before this node is admitted: whether the others would learn what they have to know if it died right after that. If not, this call prepares it,
-     * and {@code then} runs as soon as that is done.
+     * Before this node is admitted: whether the others would learn what they have to know if it died right after that.
+     * If not, this call prepares it, and {@code then} runs as soon as that is done.
      */
     public boolean isPrepared(Runnable then) {
         whenPrepared = then;
@@ -389,8 +393,8 @@ public final class CrashReports implements MembershipListener {
     }
 
     /**
-     * Before another node is admitted: whether this one would remember after a crash that the other one may have the group's state. If not, this call
-     * records it.
+     * Before another node is admitted: whether this one would remember after a crash that the other one may have the
+     * group's state. If not, this call records it.
      */
     public boolean recordJoiner(Member joiner) {
         if (isListed) {
@@ -409,7 +413,10 @@ public final class CrashReports implements MembershipListener {
         }
     }
 
-    /** At every tick of a member: renews the reporter's message now and then, since the certificate that has signed it may be replaced. Also writes the last view again if that has failed. */
+    /**
+     * At every tick of a member: renews the reporter's message now and then, since the certificate that has signed it
+     * may be replaced. Also writes the last view again if that has failed.
+     */
     public void renew(long nowNanos) {
         if (nowNanos >= nextRenewalNanos) {
             write();
@@ -610,7 +617,8 @@ public final class CrashReports implements MembershipListener {
      * a crash.
      *
      * @param agreed whether they have a view without it, so that none waits for this
-     * @param isHandedOver whether it has asked for that view. They then have all its entries, and need not wait for a node that may never return
+     * @param isHandedOver whether it has asked for that view. They then have all its entries, and need not wait for a
+     *     node that may never return
      */
     public void announceEnd(boolean agreed, boolean isHandedOver) {
         CrashReport last = isHandedOver ? report() : markIfRetained(report());
@@ -647,8 +655,10 @@ public final class CrashReports implements MembershipListener {
     /**
      * This member has ended.
      *
-     * @param left whether the others have agreed on a view without it, or there are none. If not, they may wait for its report
-     * @param isSuspended whether this node is about to return. The others may then have closed their ports for the same reason, and still have the state
+     * @param left whether the others have agreed on a view without it, or there are none. If not, they may wait for its
+     *     report
+     * @param isSuspended whether this node is about to return. The others may then have closed their ports for the same
+     *     reason, and still have the state
      */
     public void close(boolean left, boolean isSuspended) {
         // The others have the group's state. If this node returns, it must hear from them before it founds the group.

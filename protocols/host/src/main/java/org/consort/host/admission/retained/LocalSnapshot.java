@@ -26,9 +26,10 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.model.Snapshot;
 
 /**
- * A group's state at one index, for a later incarnation on the same node. The state of a model that {@linkplain
- * org.consort.spi.model.StateMachine#supportsHandover supports it} stays where it is, until it is handed over or {@linkplain #spool spooled}.
- * The other models are written to spools immediately. Any thread, unless a method says otherwise.
+ * A group's state at one index, for a later incarnation on the same node. The state of a model that
+ * {@linkplain org.consort.spi.model.StateMachine#supportsHandover supports it} stays where it is, until it is handed
+ * over or {@linkplain #spool spooled}. The other models are written to spools immediately. Any thread, unless a method
+ * says otherwise.
  */
 public final class LocalSnapshot {
 
@@ -100,7 +101,10 @@ public final class LocalSnapshot {
         }
     }
 
-    /** Completes {@link #restore} for the models whose bundles were missing. Returns the reason if that fails. Group's thread. */
+    /**
+     * Completes {@link #restore} for the models whose bundles were missing. Returns the reason if that fails. Group's
+     * thread.
+     */
     public synchronized Optional<String> replayBuffered(StateMachineLookup models) {
         for (StateMachineLookup.Model model : models.all()) {
             ModelStandIn standIn = standIns.get(model.name());
@@ -115,7 +119,9 @@ public final class LocalSnapshot {
         return Optional.empty();
     }
 
-    /** The models that {@link #spooled} lacks, or has only from before their bundles went missing. Transfer executor. */
+    /**
+     * The models that {@link #spooled} lacks, or has only from before their bundles went missing. Transfer executor.
+     */
     public synchronized List<String> incompleteModels() {
         return Stream.concat(standIns.keySet().stream(), names.stream().filter(name -> !spools.containsKey(name)))
                 .distinct()
@@ -126,7 +132,10 @@ public final class LocalSnapshot {
         return head;
     }
 
-    /** Writes all models to spools, before any later task of the transfer executor. From then on, it uses no object of a model. */
+    /**
+     * Writes all models to spools, before any later task of the transfer executor. From then on, it uses no object of a
+     * model.
+     */
     public synchronized void spool() {
         live.forEach(this::spool);
         live.clear();
@@ -146,7 +155,8 @@ public final class LocalSnapshot {
     }
 
     /**
-     * Restores the models that are in spools, and returns their number. Transfer executor, while nothing else uses the models.
+     * Restores the models that are in spools, and returns their number. Transfer executor, while nothing else uses the
+     * models.
      *
      * @throws IOException if a model refuses its state
      */
@@ -168,7 +178,8 @@ public final class LocalSnapshot {
      * Hands the remaining models over to new state machines. Group's thread.
      *
      * @param restored the result of {@link #restoreSpooled}
-     * @return false if the machines would not have the whole state, because a model was spooled meanwhile or is lost. Nothing has changed then
+     * @return false if the machines would not have the whole state, because a model was spooled meanwhile or is lost.
+     *     Nothing has changed then
      */
     public synchronized boolean handOver(StateMachineLookup models, int restored) {
         if (restored + live.size() != names.size()) {

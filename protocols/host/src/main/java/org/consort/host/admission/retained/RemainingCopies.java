@@ -28,7 +28,8 @@ import org.consort.host.kernel.state.GroupState;
 /**
  * Lets a blocked in-memory group continue automatically when the reachable members have all remaining copies of its
  * state: every other node that may have had it asks to join, and has none. Waiting for them could bring nothing back.
- * If the {@link Listing} is enabled, it says which nodes those are. See {@code docs/internals/adr/0041-retained-state.md}. Group's thread.
+ * If the {@link Listing} is enabled, it says which nodes those are. See
+ * {@code docs/internals/adr/0041-retained-state.md}. Group's thread.
  */
 public final class RemainingCopies {
 
@@ -66,7 +67,10 @@ public final class RemainingCopies {
     private boolean hasMajority;
     /** When the group last had enough members, or something new was learned. */
     private long changedNanos;
-    /** Whether all have to ask once more. If they do, nothing has changed for so long that no crash report can help any more. */
+    /**
+     * Whether all have to ask once more. If they do, nothing has changed for so long that no crash report can help any
+     * more.
+     */
     private boolean isLastRound;
     /** See {@link Listing#doubt}. */
     private String doubt = "";
@@ -141,7 +145,10 @@ public final class RemainingCopies {
         return round;
     }
 
-    /** Names of all other nodes that may have had the group's state: those that this one knows, and those that they remember. */
+    /**
+     * Names of all other nodes that may have had the group's state: those that this one knows, and those that they
+     * remember.
+     */
     private Set<String> mayHaveState() {
         Set<String> names = new TreeSet<>();
         Deque<String> next = new ArrayDeque<>(state.otherNames());
@@ -213,7 +220,10 @@ public final class RemainingCopies {
         }
     }
 
-    /** If all members are in reach, the protocol continues. A static policy names the nodes without which nobody may continue. */
+    /**
+     * If all members are in reach, the protocol continues. A static policy names the nodes without which nobody may
+     * continue.
+     */
     private boolean isBlocked() {
         return !state.isDurable()
                 && !state.forceable().isEmpty()
@@ -239,7 +249,10 @@ public final class RemainingCopies {
                 .isPresent();
     }
 
-    /** A node that remembers nobody can't say who else was in the group. One that was in it, but says that it was in none, has lost its files. */
+    /**
+     * A node that remembers nobody can't say who else was in the group. One that was in it, but says that it was in
+     * none, has lost its files.
+     */
     private boolean hasNoState(String name) {
         Optional<Set<String>> others =
                 Optional.ofNullable(asking.get(name)).map(Asking::others).filter(known -> !known.isEmpty());
@@ -302,8 +315,8 @@ public final class RemainingCopies {
     }
 
     /**
-     * One member has to begin: if two continued alone, one of them would have to give up what it has ordered since. It is the oldest of those that are in the
-     * newest view, since others may not know all members.
+     * One member has to begin: if two continued alone, one of them would have to give up what it has ordered since. It
+     * is the oldest of those that are in the newest view, since others may not know all members.
      */
     private boolean isInitiator() {
         long newest = state.view().members().stream()

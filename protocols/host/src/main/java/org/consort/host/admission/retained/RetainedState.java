@@ -34,11 +34,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The state that this node had as a member, from when it starts to rejoin until it is a member. If no node is left that
- * is in the group, the one that has retained most continues with it. See {@code docs/internals/adr/0041-retained-state.md}.
- * It is also the state from which the node continues if a member sends it the entries that it has missed ({@code
- * docs/internals/adr/0047-incremental-rejoin.md}). A node with a log on disk keeps a copy so that it need not read its snapshot again, or as a spare if its protocol may be
- * unable to read the log. While the code of a node is restarted, the state
- * waits as a {@link SuspendedState}.
+ * is in the group, the one that has retained most continues with it. See
+ * {@code docs/internals/adr/0041-retained-state.md}. It is also the state from which the node continues if a member
+ * sends it the entries that it has missed ({@code docs/internals/adr/0047-incremental-rejoin.md}). A node with a log on
+ * disk keeps a copy so that it need not read its snapshot again, or as a spare if its protocol may be unable to read
+ * the log. While the code of a node is restarted, the state waits as a {@link SuspendedState}.
  *
  * <p>Group's thread; the state itself is written and read on the transfer executor.
  */
@@ -110,8 +110,8 @@ public final class RetainedState {
     }
 
     /**
-     * Ranks this copy just below one that holds all its entries, for as long as that has its tail. A copy's rank never rises, so two nodes can't both
-     * find that theirs is the best.
+     * Ranks this copy just below one that holds all its entries, for as long as that has its tail. A copy's rank never
+     * rises, so two nodes can't both find that theirs is the best.
      */
     public void deferTo(StateCopy longer) {
         rank = Math.min(rank, longer.index());
@@ -121,7 +121,9 @@ public final class RetainedState {
         return tail;
     }
 
-    /** The tail can't be applied. Unless this copy has applied the most, those that have deferred to it prevail again. */
+    /**
+     * The tail can't be applied. Unless this copy has applied the most, those that have deferred to it prevail again.
+     */
     public void dropTail(Collection<StateCopy> otherCopies) {
         boolean isBehind = otherCopies.stream()
                 .anyMatch(other -> other.line() == line && other.epoch() == epoch && other.appliedIndex() > index);
@@ -146,7 +148,8 @@ public final class RetainedState {
     /**
      * Retains the state of a member that is about to end.
      *
-     * @param nextLine of the group that the node joins next, if all goes well. If that is another one than now, the copy is {@linkplain #save saved} when the member yields
+     * @param nextLine of the group that the node joins next, if all goes well. If that is another one than now, the
+     *     copy is {@linkplain #save saved} when the member yields
      */
     public void retain(GroupState of, long nextLine) {
         if (of.findView().isPresent() && !of.isDurable()) {
@@ -156,8 +159,9 @@ public final class RetainedState {
     }
 
     /**
-     * Retains the state of a member that ends without yielding to another one, in case no other node has all its entries. The member may end
-     * in the middle of a stack change, so a node without a log rejoins with a full transfer.
+     * Retains the state of a member that ends without yielding to another one, in case no other node has all its
+     * entries. The member may end in the middle of a stack change, so a node without a log rejoins with a full
+     * transfer.
      *
      * @param hasProtocolFailed then a durable group's state may not be on disk yet
      */
@@ -200,8 +204,8 @@ public final class RetainedState {
     private void take(GroupState of, boolean asSpare) {
         close();
         isSpare = asSpare;
-        LocalSnapshot taken =
-                new LocalSnapshot(of.head(), groupContext.executors().transfer(), directory(), fallbackBytes(), this::failed);
+        LocalSnapshot taken = new LocalSnapshot(
+                of.head(), groupContext.executors().transfer(), directory(), fallbackBytes(), this::failed);
         copy = taken;
         isRescued = false;
         position = of.isComplete() ? of.position() : LogPosition.NONE;
@@ -294,8 +298,8 @@ public final class RetainedState {
     }
 
     /**
-     * Another state is about to be restored: moves the copy out of the models and out of memory, before any later task of the transfer
-     * executor. A copy that the log on disk can replace is dropped.
+     * Another state is about to be restored: moves the copy out of the models and out of memory, before any later task
+     * of the transfer executor. A copy that the log on disk can replace is dropped.
      */
     public void makeRoom() {
         if (index == 0 && !isSpare) {
@@ -349,7 +353,8 @@ public final class RetainedState {
                     Set<LocalSnapshot> toRescue = new LinkedHashSet<>(unsaved.get());
                     // Nobody may continue with a copy that lacks a model.
                     kept.filter(each -> !each.isComplete()).ifPresent(toRescue::add);
-                    new SuspendedState(kept.filter(LocalSnapshot::isComplete), notes.toBytes(), toRescue).put(groupContext);
+                    new SuspendedState(kept.filter(LocalSnapshot::isComplete), notes.toBytes(), toRescue)
+                            .put(groupContext);
                 },
                 groupContext.executors().transfer());
     }
@@ -389,9 +394,16 @@ public final class RetainedState {
         copy = kept;
         wasSuspended = true;
         // In case the last view can't be read.
-        groupContext.notes()
-                .wasWith(others.isEmpty() ? List.of(groupContext.status().self().name()) : List.copyOf(new TreeSet<>(others)));
-        LOG.info("group={} retained=found index={}", groupContext.requestedSettings().name(), index);
+        groupContext
+                .notes()
+                .wasWith(
+                        others.isEmpty()
+                                ? List.of(groupContext.status().self().name())
+                                : List.copyOf(new TreeSet<>(others)));
+        LOG.info(
+                "group={} retained=found index={}",
+                groupContext.requestedSettings().name(),
+                index);
     }
 
     /** Whether the state is that of a suspended node. The other nodes may then be suspended too, with newer state. */
@@ -401,7 +413,9 @@ public final class RetainedState {
 
     // ---- continuing alone, and dropping the state
 
-    /** If this process dies, the reporter sends a message with this key: the others then need not wait for this node. */
+    /**
+     * If this process dies, the reporter sends a message with this key: the others then need not wait for this node.
+     */
     public void isReportedAs(String key) {
         report = key;
     }
@@ -415,7 +429,10 @@ public final class RetainedState {
         return from.restore(models);
     }
 
-    /** Completes {@link #restore}, as {@link GroupState#adopt} does for another node's state. Returns the reason if that is not possible. */
+    /**
+     * Completes {@link #restore}, as {@link GroupState#adopt} does for another node's state. Returns the reason if that
+     * is not possible.
+     */
     public Optional<String> completeRestore(GroupState into, GroupSnapshot.Head head) {
         LocalSnapshot from = copy;
         return into.machines()
@@ -477,7 +494,8 @@ public final class RetainedState {
         String told = report;
         if (!told.isEmpty()) {
             report = "";
-            groupContext.executors()
+            groupContext
+                    .executors()
                     .records()
                     .execute(() -> groupContext.environment().crashReporter().remove(told));
         }

@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a suspended node leaves to the next one, in {@link org.consort.host.base.runtime.Environment#suspendedGroups}. It ends with the process, like
- * any state in memory. The host's classes may be replaced meanwhile, so it waits in lists and arrays.
+ * What a suspended node leaves to the next one, in {@link org.consort.host.base.runtime.Environment#suspendedGroups}.
+ * It ends with the process, like any state in memory. The host's classes may be replaced meanwhile, so it waits in
+ * lists and arrays.
  *
  * @param retained the copy that the node may continue with
  * @param notes what {@link RetainedState} knows about that copy

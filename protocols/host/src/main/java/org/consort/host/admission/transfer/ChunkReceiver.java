@@ -10,12 +10,12 @@ import org.consort.spi.MalformedException;
 import org.consort.spi.protocol.Block;
 
 /**
- * The joiner's end of a stream: passes the snapshot on to the thread that restores it, and cuts the log tail into records. It holds
- * at most one window of the stream, and uses no disk. Group's thread.
+ * The joiner's end of a stream: passes the snapshot on to the thread that restores it, and cuts the log tail into
+ * records. It holds at most one window of the stream, and uses no disk. Group's thread.
  *
- * <p>A link keeps the order of its frames, and loses some only when it breaks. So a chunk is lost if a later one arrives first,
- * and a chunk that is only late is never requested again, however slow the link is. Chunks that the sponsor sent before it
- * saw a request are ignored: each chunk says how many requests the sponsor had followed.
+ * <p>A link keeps the order of its frames, and loses some only when it breaks. So a chunk is lost if a later one
+ * arrives first, and a chunk that is only late is never requested again, however slow the link is. Chunks that the
+ * sponsor sent before it saw a request are ignored: each chunk says how many requests the sponsor had followed.
  */
 public final class ChunkReceiver {
 
@@ -32,7 +32,9 @@ public final class ChunkReceiver {
          */
         void credit(Credit credit);
 
-        /** The snapshot can be read, on another thread. A read waits for bytes that have not arrived yet. Called once. */
+        /**
+         * The snapshot can be read, on another thread. A read waits for bytes that have not arrived yet. Called once.
+         */
         void snapshotReadable(InputStream snapshot);
     }
 

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sponsor's end of a joiner's stream: sends the snapshot while it is written, then the log tail, in chunks. It is at most one window
- * ahead of what the joiner has processed, and at most one {@link CongestionWindow} ahead of what the joiner has received. Chunks may be
- * lost; then the joiner asks for them again from an offset.
+ * The sponsor's end of a joiner's stream: sends the snapshot while it is written, then the log tail, in chunks. It is
+ * at most one window ahead of what the joiner has processed, and at most one {@link CongestionWindow} ahead of what the
+ * joiner has received. Chunks may be lost; then the joiner asks for them again from an offset.
  *
  * <p>Group's thread, except for writing the snapshot and reading spools.
  */
@@ -284,7 +284,10 @@ public final class ChunkSender {
         return offset < snapshotBytes ? snapshot.stored(offset) : tail.stored(offset - snapshotBytes);
     }
 
-    /** Keeps a window's worth of a spool in memory, since each read needs a turn of the group's thread, and a busy one has few. */
+    /**
+     * Keeps a window's worth of a spool in memory, since each read needs a turn of the group's thread, and a busy one
+     * has few.
+     */
     private void readAhead() {
         if (readAt != sent) {
             read.clear();

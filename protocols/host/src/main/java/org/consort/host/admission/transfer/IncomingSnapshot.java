@@ -6,8 +6,8 @@ import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 
 /**
- * A snapshot on its way from the group's thread, which receives it, to the thread that restores it meanwhile. A read waits for the next
- * chunk. The caller limits how far the chunks run ahead of the reader.
+ * A snapshot on its way from the group's thread, which receives it, to the thread that restores it meanwhile. A read
+ * waits for the next chunk. The caller limits how far the chunks run ahead of the reader.
  */
 final class IncomingSnapshot extends InputStream {
 

@@ -5,9 +5,10 @@ import java.util.Map;
 import org.consort.host.kernel.submission.SubmissionPacer;
 
 /**
- * Decides how fast the log may grow, so that one joiner catches up. The limit is half of the joiner's speed. It begins when the log has grown
- * faster than that for a second. If the joiner needs seconds for the excess, the limit begins at once, and is a quarter. Galera's flow control and QEMU's auto-converge work
- * similarly. A joiner that makes no progress limits nothing. Group's thread.
+ * Decides how fast the log may grow, so that one joiner catches up. The limit is half of the joiner's speed. It begins
+ * when the log has grown faster than that for a second. If the joiner needs seconds for the excess, the limit begins at
+ * once, and is a quarter. Galera's flow control and QEMU's auto-converge work similarly. A joiner that makes no
+ * progress limits nothing. Group's thread.
  */
 public final class JoinThrottle {
 
@@ -53,7 +54,8 @@ public final class JoinThrottle {
     }
 
     /**
-     * Returns each writing member's share of the limit in bytes per second, or {@link #UNLIMITED}. To be called periodically.
+     * Returns each writing member's share of the limit in bytes per second, or {@link #UNLIMITED}. To be called
+     * periodically.
      *
      * @param processed how many bytes of the stream the joiner has restored or applied
      * @param logBytes how much the log has grown since the transfer began

@@ -94,7 +94,10 @@ public final class LogTail {
         return overflow;
     }
 
-    /** Begins an empty tail with records from a {@link RecentLog}. They are in memory anyway, so no limit applies to them. */
+    /**
+     * Begins an empty tail with records from a {@link RecentLog}. They are in memory anyway, so no limit applies to
+     * them.
+     */
     public void prepend(List<ByteBuffer> pieces) {
         missed.addAll(pieces);
         missedEnd = pieces.stream().mapToLong(ByteBuffer::remaining).sum();

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A snapshot on its way from the thread that writes it to the group's thread, which sends it meanwhile.
  *
- * <p>The bytes stay in memory until the joiner has them. When the memory is full, the writer waits. But a model keeps old data for as long
- * as its snapshot is open, so the writer waits only for a joiner that is fast. Otherwise it writes the rest to a spool.
+ * <p>The bytes stay in memory until the joiner has them. When the memory is full, the writer waits. But a model keeps
+ * old data for as long as its snapshot is open, so the writer waits only for a joiner that is fast. Otherwise it writes
+ * the rest to a spool.
  */
 public final class OutgoingSnapshot extends OutputStream {
 

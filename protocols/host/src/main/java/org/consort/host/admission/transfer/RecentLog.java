@@ -11,8 +11,9 @@ import org.consort.spi.protocol.Block;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest part of the log, in memory, for nodes that rejoin with their state. Its records are those of a {@link LogTail}, each preceded by
- * the position at which it is applied. Appending costs one copy. Under load, segments are reused, so nothing is allocated. Group's thread.
+ * The newest part of the log, in memory, for nodes that rejoin with their state. Its records are those of a
+ * {@link LogTail}, each preceded by the position at which it is applied. Appending costs one copy. Under load, segments
+ * are reused, so nothing is allocated. Group's thread.
  */
 public final class RecentLog {
 
@@ -139,7 +140,10 @@ public final class RecentLog {
         }
     }
 
-    /** Drops the segments that have no entry after this one. To be called periodically: it also releases memory that is no longer used. */
+    /**
+     * Drops the segments that have no entry after this one. To be called periodically: it also releases memory that is
+     * no longer used.
+     */
     public void trim(long index) {
         for (int unused = (spare.size() + 7) / 8; unused > 0; unused--) {
             spare.remove();
@@ -177,8 +181,8 @@ public final class RecentLog {
     }
 
     /**
-     * The records after a position that it {@linkplain #contains contains}, followed by the last position. They are not copied, and do not
-     * change.
+     * The records after a position that it {@linkplain #contains contains}, followed by the last position. They are not
+     * copied, and do not change.
      */
     public List<ByteBuffer> after(long index, long digest) {
         List<ByteBuffer> pieces = new ArrayList<>();

@@ -6,8 +6,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.consort.host.base.network.CongestionWindow;
 
 /**
- * The most recent bytes of a stream, addressed by their offset in the stream. Memory is allocated when it is first used, so a short stream
- * needs little. One thread may write while another reads. The caller decides which offsets are valid, and publishes them.
+ * The most recent bytes of a stream, addressed by their offset in the stream. Memory is allocated when it is first
+ * used, so a short stream needs little. One thread may write while another reads. The caller decides which offsets are
+ * valid, and publishes them.
  */
 final class RingBuffer {
 

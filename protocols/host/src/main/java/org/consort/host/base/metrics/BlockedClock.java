@@ -3,7 +3,8 @@ package org.consort.host.base.metrics;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Adds up the time for which this node was in the group while the group was blocked, across incarnations. Written on the group's thread, read on any.
+ * Adds up the time for which this node was in the group while the group was blocked, across incarnations. Written on
+ * the group's thread, read on any.
  */
 public final class BlockedClock {
 

@@ -6,9 +6,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records a group's rare events with Java Flight Recorder, if this JVM has it. An event costs only a method call while no recording runs. During a
- * recording, the JVM inserts calls to its own packages into the event classes. A container may hide these packages: then the event is lost, and
- * the group continues.
+ * Records a group's rare events with Java Flight Recorder, if this JVM has it. An event costs only a method call while
+ * no recording runs. During a recording, the JVM inserts calls to its own packages into the event classes. A container
+ * may hide these packages: then the event is lost, and the group continues.
  */
 public final class FlightRecorder {
 

@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** A group's counters at this node, across incarnations. Written on whichever thread counts, read on any: a value may be slightly old. */
+/**
+ * A group's counters at this node, across incarnations. Written on whichever thread counts, read on any: a value may be
+ * slightly old.
+ */
 public final class GroupCounters {
 
     /** What is counted; the names are those of the statistics. */
@@ -87,7 +90,10 @@ public final class GroupCounters {
         return pauses;
     }
 
-    /** The time from a submission of this member to its delivery here: for each block, that of the submission that waited longest. */
+    /**
+     * The time from a submission of this member to its delivery here: for each block, that of the submission that
+     * waited longest.
+     */
     public LatencyHistogram latencies() {
         return latencies;
     }

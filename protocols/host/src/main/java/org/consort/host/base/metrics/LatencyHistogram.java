@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.LongStream;
 
 /**
- * A histogram of durations: how many fall into each bucket, and their sum. For rare events, it also keeps the latest values and reports their
- * percentiles. Adding a value allocates nothing. Thread-safe.
+ * A histogram of durations: how many fall into each bucket, and their sum. For rare events, it also keeps the latest
+ * values and reports their percentiles. Adding a value allocates nothing. Thread-safe.
  */
 public final class LatencyHistogram {
 
@@ -68,7 +68,10 @@ public final class LatencyHistogram {
         return kept == 0 ? 0 : latestNanos[(int) ((kept - 1) % latestNanos.length)] / 1000;
     }
 
-    /** Puts {@code NAME.histogram} and {@code NAME.sum.us}. If values are kept, also puts the last, the percentiles and the maximum. */
+    /**
+     * Puts {@code NAME.histogram} and {@code NAME.sum.us}. If values are kept, also puts the last, the percentiles and
+     * the maximum.
+     */
     void describe(String name, Map<String, String> into) {
         String symbol = unit == TimeUnit.MILLISECONDS ? "ms:" : "us:";
         StringBuilder text = new StringBuilder();

@@ -7,9 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Measures for how long a change of the stack interrupts this member's deliveries: the longest time between two consecutive
- * blocks, from the proposal to the first block of the new epoch. There is such a block even if nobody submits anything, since the
- * host of every member submits one. Group's thread.
+ * Measures for how long a change of the stack interrupts this member's deliveries: the longest time between two
+ * consecutive blocks, from the proposal to the first block of the new epoch. There is such a block even if nobody
+ * submits anything, since the host of every member submits one. Group's thread.
  */
 public final class PauseMeter {
 

@@ -1,14 +1,15 @@
 package org.consort.host.base.network;
 
 /**
- * How many bytes of a state transfer, or of direct messages, may be in the network. The transfer shares its path with heartbeats and protocol frames, which wait behind
- * whatever it has queued. So the window is what the path delivers in one round trip plus 25 ms. It follows the delay, as in TCP Vegas.
+ * How many bytes of a state transfer, or of direct messages, may be in the network. The transfer shares its path with
+ * heartbeats and protocol frames, which wait behind whatever it has queued. So the window is what the path delivers in
+ * one round trip plus 25 ms. It follows the delay, as in TCP Vegas.
  *
- * <p>One chunk at a time is timed. A single late answer does not shrink the window, because a process may just have paused. Only a queue
- * that stands for a whole interval does, as in CoDel.
+ * <p>One chunk at a time is timed. A single late answer does not shrink the window, because a process may just have
+ * paused. Only a queue that stands for a whole interval does, as in CoDel.
  *
- * <p>A transfer that gives way to a busy group never catches up with it. So it may queue for 100 ms while it is less than twice as fast as
- * the log grows. Group's thread.
+ * <p>A transfer that gives way to a busy group never catches up with it. So it may queue for 100 ms while it is less
+ * than twice as fast as the log grows. Group's thread.
  */
 public final class CongestionWindow {
     /** No chunk is larger. */

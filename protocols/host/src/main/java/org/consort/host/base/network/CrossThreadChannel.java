@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A channel whose thread may differ from the member's. Then frames and events in both directions are copied and handed over as tasks, so that
- * two threads never share a slab; both directions are bounded. While the member is on the channel's thread, from {@link #enterThread} to {@link
- * #leaveThread}, everything is passed on directly.
+ * A channel whose thread may differ from the member's. Then frames and events in both directions are copied and handed
+ * over as tasks, so that two threads never share a slab; both directions are bounded. While the member is on the
+ * channel's thread, from {@link #enterThread} to {@link #leaveThread}, everything is passed on directly.
  *
  * <p>Called on the member's thread; {@link CrossThreadHandler} is its other half.
  */
@@ -36,7 +36,10 @@ public final class CrossThreadChannel implements Channel {
         this.direct = direct;
     }
 
-    /** The member is on this channel's thread now. Its calls that still wait run first, so that no later frame overtakes them. */
+    /**
+     * The member is on this channel's thread now. Its calls that still wait run first, so that no later frame overtakes
+     * them.
+     */
     public void enterThread() {
         if (calls != null) {
             calls.runWaiting();

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The half of a {@link CrossThreadChannel} that is on the channel's thread: hands incoming frames and events to the member as tasks, in order, and
- * sends what the member hands over. Once the member is on this thread, it only forwards calls. Those that follow a death then use no lambda, since
- * linking one would delay the survivors.
+ * The half of a {@link CrossThreadChannel} that is on the channel's thread: hands incoming frames and events to the
+ * member as tasks, in order, and sends what the member hands over. Once the member is on this thread, it only forwards
+ * calls. Those that follow a death then use no lambda, since linking one would delay the survivors.
  */
 public final class CrossThreadHandler implements ChannelHandler {
 
@@ -35,8 +35,8 @@ public final class CrossThreadHandler implements ChannelHandler {
     private static final long HANDED_LIMIT_BYTES = 128 << 20;
 
     /**
-     * The outgoing link to a peer as the member knows it: a new one each time the link comes up, so that nothing meant for an earlier link goes over
-     * a later one.
+     * The outgoing link to a peer as the member knows it: a new one each time the link comes up, so that nothing meant
+     * for an earlier link goes over a later one.
      */
     static final class LinkQueue {
         final AtomicLong waitingBytes = new AtomicLong();

@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consort.spi.Slab;
 
-/** Protocol frames that arrived before this member has started the instance of their epoch: their sender is ahead. Group's thread. */
+/**
+ * Protocol frames that arrived before this member has started the instance of their epoch: their sender is ahead.
+ * Group's thread.
+ */
 public final class EarlyFrames {
 
     /** Receives a frame; the slab is borrowed. */

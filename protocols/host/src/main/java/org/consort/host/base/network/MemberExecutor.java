@@ -9,11 +9,13 @@ import java.util.function.Consumer;
 import org.consort.spi.transport.GroupThread;
 
 /**
- * Runs tasks in order on the thread of a channel. This is the only place where the host's tasks wait, so they keep their order when the thread
- * changes: when the member moves to another channel, or when the transport is replaced and there is no thread for a while. A member is never on two
- * threads at once: the old thread runs no task after the change, and everything that it did before happens before what the new thread does.
+ * Runs tasks in order on the thread of a channel. This is the only place where the host's tasks wait, so they keep
+ * their order when the thread changes: when the member moves to another channel, or when the transport is replaced and
+ * there is no thread for a while. A member is never on two threads at once: the old thread runs no task after the
+ * change, and everything that it did before happens before what the new thread does.
  *
- * <p>Each member has one executor. A {@link CrossThreadChannel} has another, for the member's calls to a channel on a different thread.
+ * <p>Each member has one executor. A {@link CrossThreadChannel} has another, for the member's calls to a channel on a
+ * different thread.
  */
 public final class MemberExecutor {
 
@@ -129,12 +131,18 @@ public final class MemberExecutor {
         thread.wakeAt(nanos);
     }
 
-    /** Runs this after each turn from now on: the channel of this thread does nothing for the member except run its tasks. */
+    /**
+     * Runs this after each turn from now on: the channel of this thread does nothing for the member except run its
+     * tasks.
+     */
     public void endTurnsWith(Runnable end) {
         turnEnd = end;
     }
 
-    /** Runs all waiting tasks, then this one: what was handed over as a task comes before what is passed on directly from now on. */
+    /**
+     * Runs all waiting tasks, then this one: what was handed over as a task comes before what is passed on directly
+     * from now on.
+     */
     public void drainThenRun(Runnable arrival) {
         if (runWaiting()) {
             turnEnd = () -> {};
@@ -144,7 +152,10 @@ public final class MemberExecutor {
         }
     }
 
-    /** Runs the tasks that wait now. Returns false if the member has lost its thread, because the transport is being replaced. */
+    /**
+     * Runs the tasks that wait now. Returns false if the member has lost its thread, because the transport is being
+     * replaced.
+     */
     boolean runWaiting() {
         run(tasks.size());
         return thread.isCurrent();

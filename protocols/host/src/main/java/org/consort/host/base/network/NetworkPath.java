@@ -9,9 +9,9 @@ import org.consort.MemberId;
 import org.consort.spi.transport.ChannelHandler;
 
 /**
- * One transport at a security level, as a member uses it: a channel, and the state of its links. A link, a death or a frame counts only on the
- * path that it belongs to: a member may be reachable over one path and not over another, and a closed port on one proves nothing on the other.
- * Group's thread.
+ * One transport at a security level, as a member uses it: a channel, and the state of its links. A link, a death or a
+ * frame counts only on the path that it belongs to: a member may be reachable over one path and not over another, and a
+ * closed port on one proves nothing on the other. Group's thread.
  */
 public final class NetworkPath {
 
@@ -90,7 +90,10 @@ public final class NetworkPath {
         }
     }
 
-    /** The port of a node refuses connections on this path. This is reported only once, so it is kept until this path is the one that counts. */
+    /**
+     * The port of a node refuses connections on this path. This is reported only once, so it is kept until this path is
+     * the one that counts.
+     */
     public void refusedBy(MemberId peer) {
         refusing.add(peer);
     }

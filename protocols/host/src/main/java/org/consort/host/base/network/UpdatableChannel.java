@@ -21,11 +21,12 @@ import org.consort.spi.transport.GroupThread;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The channel of one member, over whichever version of the transport is installed. While there is none, the group is stopped: it has no thread, its
- * tasks wait, and its links are down. The group's thread is that of the current channel and changes with it: what the old one did happens before what
- * the next one does.
+ * The channel of one member, over whichever version of the transport is installed. While there is none, the group is
+ * stopped: it has no thread, its tasks wait, and its links are down. The group's thread is that of the current channel
+ * and changes with it: what the old one did happens before what the next one does.
  *
- * <p>It has no task queue. Tasks wait in a {@link MemberExecutor}, which uses {@link #execute} only to schedule its next turn.
+ * <p>It has no task queue. Tasks wait in a {@link MemberExecutor}, which uses {@link #execute} only to schedule its
+ * next turn.
  */
 public final class UpdatableChannel extends ForwardingChannelHandler implements Channel, GroupThread {
 
@@ -61,7 +62,8 @@ public final class UpdatableChannel extends ForwardingChannelHandler implements 
     }
 
     /**
-     * The transport is being removed: all links are down from here on, and no task runs any more. This is the last call on the group's old thread.
+     * The transport is being removed: all links are down from here on, and no task runs any more. This is the last call
+     * on the group's old thread.
      */
     public void freeze() {
         for (MemberId peer : List.copyOf(outbound)) {
@@ -93,8 +95,8 @@ public final class UpdatableChannel extends ForwardingChannelHandler implements 
     }
 
     /**
-     * Closes this channel if it waits for another version of the transport. Called on any thread. True if it did wait: then no channel can open any
-     * more, and nothing runs.
+     * Closes this channel if it waits for another version of the transport. Called on any thread. True if it did wait:
+     * then no channel can open any more, and nothing runs.
      */
     public synchronized boolean closeIfSuspended() {
         boolean away = isAway();
@@ -265,8 +267,9 @@ public final class UpdatableChannel extends ForwardingChannelHandler implements 
     }
 
     /**
-     * Hands a task to the thread of the current channel, or of the next one if there is none. Across a replacement, tasks keep no order, and one that
-     * the old thread has accepted may run late or never. A {@link MemberExecutor} makes up for both.
+     * Hands a task to the thread of the current channel, or of the next one if there is none. Across a replacement,
+     * tasks keep no order, and one that the old thread has accepted may run late or never. A {@link MemberExecutor}
+     * makes up for both.
      */
     @Override
     public void execute(Runnable task) {

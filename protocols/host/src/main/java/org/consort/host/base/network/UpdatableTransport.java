@@ -69,7 +69,10 @@ public final class UpdatableTransport implements Transport {
         present = Optional.empty();
     }
 
-    /** Adds another version: the open channel continues over it. If it is not compatible, that channel's member must have ended. */
+    /**
+     * Adds another version: the open channel continues over it. If it is not compatible, that channel's member must
+     * have ended.
+     */
     public synchronized void enter(Transport next) {
         type = next.type();
         address = next.address();

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The queue of one group's callbacks: one thread, in order, counted in bytes. When it holds more than its bound, the group is
- * asked to slow down; nothing in it is ever dropped. Thread-safe.
+ * The queue of one group's callbacks: one thread, in order, counted in bytes. When it holds more than its bound, the
+ * group is asked to slow down; nothing in it is ever dropped. Thread-safe.
  */
 public final class Callbacks {
 
@@ -93,8 +93,8 @@ public final class Callbacks {
     }
 
     /**
-     * Logs where a callback is if it has been running for long, once for each callback. This finds the waits that futures can't detect, such as one
-     * for {@link CompletableFuture#allOf}.
+     * Logs where a callback is if it has been running for long, once for each callback. This finds the waits that
+     * futures can't detect, such as one for {@link CompletableFuture#allOf}.
      *
      * @return whether it has logged
      */

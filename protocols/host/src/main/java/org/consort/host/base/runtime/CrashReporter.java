@@ -3,7 +3,10 @@ package org.consort.host.base.runtime;
 import java.io.IOException;
 import java.util.List;
 
-/** Reports the end of this process to members of its groups, however it ends. Something outside of the process does so. Thread-safe. */
+/**
+ * Reports the end of this process to members of its groups, however it ends. Something outside of the process does so.
+ * Thread-safe.
+ */
 public interface CrashReporter {
 
     /** Reports nothing, and starts no process. */

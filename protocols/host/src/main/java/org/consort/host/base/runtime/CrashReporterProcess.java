@@ -21,11 +21,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The program of a separate process that reports the end of the process that started it. It reads reports from standard input. When standard input
- * ends, the other process has ended, and this one sends them.
+ * The program of a separate process that reports the end of the process that started it. It reads reports from standard
+ * input. When standard input ends, the other process has ended, and this one sends them.
  *
- * <p>Only this class and its nested classes are on the class path, so nothing else of Consort can be used here. There are no lambdas and no
- * concatenated strings either: the JVM generates classes for them when they first run, which takes time and memory.
+ * <p>Only this class and its nested classes are on the class path, so nothing else of Consort can be used here. There
+ * are no lambdas and no concatenated strings either: the JVM generates classes for them when they first run, which
+ * takes time and memory.
  */
 final class CrashReporterProcess {
 
@@ -166,8 +167,9 @@ final class CrashReporterProcess {
     }
 
     /**
-     * Delays the end that SIGTERM, SIGINT or SIGHUP asks for. A service manager or a terminal sends them to all processes of a service, and the
-     * reports are needed until the other process has ended. Then one second has to suffice, because a service manager waits for this process.
+     * Delays the end that SIGTERM, SIGINT or SIGHUP asks for. A service manager or a terminal sends them to all
+     * processes of a service, and the reports are needed until the other process has ended. Then one second has to
+     * suffice, because a service manager waits for this process.
      */
     private static final class SignalHandler extends Thread {
 

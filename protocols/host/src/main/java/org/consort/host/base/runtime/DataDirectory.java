@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory for a node's files. Durable logs reserve the space that they need to grow, and spools use only the rest. All groups of
- * the node share one instance. Any thread.
+ * The directory for a node's files. Durable logs reserve the space that they need to grow, and spools use only the
+ * rest. All groups of the node share one instance. Any thread.
  */
 public final class DataDirectory {
 
@@ -55,7 +55,10 @@ public final class DataDirectory {
         return freeBytes.getAsLong();
     }
 
-    /** The same directory without reservations, for what may be the only copy of some data. A full disk only pauses a log. */
+    /**
+     * The same directory without reservations, for what may be the only copy of some data. A full disk only pauses a
+     * log.
+     */
     public DataDirectory unrestricted() {
         return new DataDirectory(path, freeBytes);
     }
@@ -100,7 +103,10 @@ public final class DataDirectory {
         return Files.createTempFile(path, ownPrefix(), "");
     }
 
-    /** Deletes the temporary files and directories of processes that have ended. Without {@code consort.data}, nodes of the same name share this directory. */
+    /**
+     * Deletes the temporary files and directories of processes that have ended. Without {@code consort.data}, nodes of
+     * the same name share this directory.
+     */
     void deleteStaleTempDirectories() {
         for (String name : Objects.requireNonNullElse(path.toFile().list(), new String[0])) {
             Matcher parts = TEMP_DIRECTORY.matcher(name);

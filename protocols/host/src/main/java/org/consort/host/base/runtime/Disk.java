@@ -34,7 +34,10 @@ public interface Disk extends AutoCloseable {
     /** The sorted names of all files; empty if the directory does not exist yet. */
     List<String> names() throws IOException;
 
-    /** Whether a file certainly does not exist. Unlike {@link #names}, this works in a process that has no file descriptors left. */
+    /**
+     * Whether a file certainly does not exist. Unlike {@link #names}, this works in a process that has no file
+     * descriptors left.
+     */
     boolean isMissing(String name);
 
     /** Creates a file, which must not exist. */
@@ -55,7 +58,10 @@ public interface Disk extends AutoCloseable {
     /** The location, for messages to the operator. */
     String where();
 
-    /** Releases the files to their next user. From then on, no thread can change them through this disk or its appenders. */
+    /**
+     * Releases the files to their next user. From then on, no thread can change them through this disk or its
+     * appenders.
+     */
     @Override
     void close();
 }

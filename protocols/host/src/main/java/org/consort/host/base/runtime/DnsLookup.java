@@ -18,8 +18,8 @@ import javax.naming.directory.DirContext;
 import javax.naming.directory.InitialDirContext;
 
 /**
- * Asks name servers for the addresses of a host, with the JDK's DNS client. {@code InetAddress} would answer from a cache that only a setting for the whole
- * JVM can turn off. The methods block.
+ * Asks name servers for the addresses of a host, with the JDK's DNS client. {@code InetAddress} would answer from a
+ * cache that only a setting for the whole JVM can turn off. The methods block.
  *
  * @param servers a URL of the JNDI DNS provider
  * @param configuration the lines of {@code resolv.conf}, for the search list, which that client ignores

@@ -30,13 +30,19 @@ public interface Environment {
         void close();
     }
 
-    /** Runs tasks one at a time, in the order given. They may block. Executors of the same role share threads, named {@code consort-GROUP-ROLE}. */
+    /**
+     * Runs tasks one at a time, in the order given. They may block. Executors of the same role share threads, named
+     * {@code consort-GROUP-ROLE}.
+     */
     TaskExecutor executor(String group, String role);
 
     /** A pool of this many threads, with this name prefix: tasks may block and overtake each other. */
     TaskExecutor pool(String name, int threads);
 
-    /** Whether a task of an executor may wait for another thread. It may not in a simulation, where one thread runs all tasks. */
+    /**
+     * Whether a task of an executor may wait for another thread. It may not in a simulation, where one thread runs all
+     * tasks.
+     */
     default boolean mayBlock() {
         return false;
     }
@@ -87,7 +93,10 @@ public interface Environment {
      */
     List<String> addressesOf(String host, String port, boolean isFresh) throws IOException;
 
-    /** Whether this is a loopback address at which no process listens. Unlike a dial, the check can't be misled by a firewall. Does not block. */
+    /**
+     * Whether this is a loopback address at which no process listens. Unlike a dial, the check can't be misled by a
+     * firewall. Does not block.
+     */
     default boolean isVacant(String address) {
         return false;
     }
@@ -95,7 +104,10 @@ public interface Environment {
     /** Opens the storage for the files of a group. The caller closes it when it has left the group. */
     Disk disk(String group);
 
-    /** Whether the node finds its files again when it restarts. If not, it keeps only those that it needs while it runs, and durable logs. */
+    /**
+     * Whether the node finds its files again when it restarts. If not, it keeps only those that it needs while it runs,
+     * and durable logs.
+     */
     boolean keepsFiles();
 
     /** Where files of this node go: spools of state transfer, rescue files. Made when needed. */
@@ -105,7 +117,8 @@ public interface Environment {
     CrashReporter crashReporter();
 
     /**
-     * Where suspended groups leave their state, by name. The next node in this process has to get the same map, even if its classes are new. Thread-safe.
+     * Where suspended groups leave their state, by name. The next node in this process has to get the same map, even if
+     * its classes are new. Thread-safe.
      */
     Map<String, List<?>> suspendedGroups();
 }

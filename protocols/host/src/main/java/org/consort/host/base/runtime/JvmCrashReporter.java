@@ -21,11 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports the end of this JVM by means of a small process at the other end of a pipe, {@link CrashReporterProcess}. The operating system closes the
- * pipe when this JVM ends, for whatever reason. What was written before is still read.
+ * Reports the end of this JVM by means of a small process at the other end of a pipe, {@link CrashReporterProcess}. The
+ * operating system closes the pipe when this JVM ends, for whatever reason. What was written before is still read.
  *
- * <p>The process starts with the first report, and again when it has ended, but at most once in each restart interval. Until then, {@link #set}
- * throws an exception, but keeps the report for the next process. It ends some seconds after the last node has closed.
+ * <p>The process starts with the first report, and again when it has ended, but at most once in each restart interval.
+ * Until then, {@link #set} throws an exception, but keeps the report for the next process. It ends some seconds after
+ * the last node has closed.
  */
 final class JvmCrashReporter implements CrashReporter {
 
@@ -37,7 +38,9 @@ final class JvmCrashReporter implements CrashReporter {
 
     private static final Pattern ADDRESS = Pattern.compile(".{1,255}:\\d{1,5}");
 
-    /** For how long a write may block. A pipe has room for 64 KiB on Linux, so it blocks only if the process is stopped. */
+    /**
+     * For how long a write may block. A pipe has room for 64 KiB on Linux, so it blocks only if the process is stopped.
+     */
     private static final long WRITE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** After this time, a report that was due has been sent, by the next process if need be. */
@@ -57,7 +60,10 @@ final class JvmCrashReporter implements CrashReporter {
     private String failure = "";
     private int nodes;
 
-    /** Creates one whose process starts at most once in each restart interval, and ends when there was no node for this long. */
+    /**
+     * Creates one whose process starts at most once in each restart interval, and ends when there was no node for this
+     * long.
+     */
     JvmCrashReporter(long restartNanos, long unusedNanos) {
         this.restartNanos = restartNanos;
         this.unusedNanos = unusedNanos;
@@ -217,8 +223,8 @@ final class JvmCrashReporter implements CrashReporter {
     }
 
     /**
-     * Another process can't see the class path of a bundle. This is a file and not a directory: the process keeps it open, and
-     * deletes it. Whoever creates another one of the same name can't add classes to the process.
+     * Another process can't see the class path of a bundle. This is a file and not a directory: the process keeps it
+     * open, and deletes it. Whoever creates another one of the same name can't add classes to the process.
      */
     private static Path copyProgram() throws IOException {
         try {

@@ -19,11 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A directory of the file system. It is created with its first file, and locked from the first use on, so that two processes never write to
- * the same log. The system releases the lock of a process that dies.
+ * A directory of the file system. It is created with its first file, and locked from the first use on, so that two
+ * processes never write to the same log. The system releases the lock of a process that dies.
  *
- * <p>A closed disk refuses all work. A task that outlives its group, such as a slow snapshot, must neither take the lock again nor change
- * the files of the next user.
+ * <p>A closed disk refuses all work. A task that outlives its group, such as a slow snapshot, must neither take the
+ * lock again nor change the files of the next user.
  */
 public final class JvmDisk implements Disk {
 
@@ -33,7 +33,10 @@ public final class JvmDisk implements Disk {
     private static final int PIECE_BYTES = 1 << 18;
     private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** By real path. A process must not probe its own locks: POSIX releases the lock on a file when the process closes any channel of that file. */
+    /**
+     * By real path. A process must not probe its own locks: POSIX releases the lock on a file when the process closes
+     * any channel of that file.
+     */
     private static final Map<Path, JvmDisk> HOLDERS = new ConcurrentHashMap<>();
 
     private final Path directory;

@@ -103,7 +103,10 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
         }
     }
 
-    /** Any caller can cause a new thread. It must inherit nothing, or it would keep the class loaders on that caller's stack in memory. */
+    /**
+     * Any caller can cause a new thread. It must inherit nothing, or it would keep the class loaders on that caller's
+     * stack in memory.
+     */
     @SuppressWarnings("removal") // Up to Java 23, a thread inherits an access control context.
     private static Thread detachedThread(Runnable task) {
         Thread thread = AccessController.doPrivileged(

@@ -8,7 +8,10 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the JVM's counters of garbage collection and processor time. A runtime image may lack the modules for them. Any thread. */
+/**
+ * Reads the JVM's counters of garbage collection and processor time. A runtime image may lack the modules for them. Any
+ * thread.
+ */
 final class JvmPauses {
 
     private static final Logger LOG = LoggerFactory.getLogger(JvmPauses.class);

@@ -55,8 +55,8 @@ public final class PrivateDirectory {
     }
 
     /**
-     * Opens a new file for reading and writing, which is deleted when it is closed. Creating and opening are one step, so even the owner of the
-     * directory can't replace the file in between.
+     * Opens a new file for reading and writing, which is deleted when it is closed. Creating and opening are one step,
+     * so even the owner of the directory can't replace the file in between.
      */
     public static FileChannel openTemporaryFile(Path directory, String suffix) throws IOException {
         create(directory);

@@ -6,8 +6,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs tasks one at a time, in order, on threads that it shares with other executors. It occupies a thread only while it has tasks, and gives that
- * thread its name and the context class loader of its creator. Each task happens before the next one. Thread-safe.
+ * Runs tasks one at a time, in order, on threads that it shares with other executors. It occupies a thread only while
+ * it has tasks, and gives that thread its name and the context class loader of its creator. Each task happens before
+ * the next one. Thread-safe.
  */
 final class SerialExecutor implements Environment.TaskExecutor {
 

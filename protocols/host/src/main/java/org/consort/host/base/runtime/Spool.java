@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bytes that are written once and read at any offset: in memory while they are few, then in a temporary file, so that a large
- * state costs little memory. Used by one thread at a time.
+ * Bytes that are written once and read at any offset: in memory while they are few, then in a temporary file, so that a
+ * large state costs little memory. Used by one thread at a time.
  */
 public final class Spool extends OutputStream {
 
@@ -66,7 +66,9 @@ public final class Spool extends OutputStream {
         return spool;
     }
 
-    /** Gives up the content without copying it. The result has only classes of the JDK, so it can outlive this class. */
+    /**
+     * Gives up the content without copying it. The result has only classes of the JDK, so it can outlive this class.
+     */
     public List<?> detach() {
         List<Object> parts = new ArrayList<>(List.of(flushed, copy(open, 0, used)));
         parts.addAll(pieces);
@@ -83,7 +85,9 @@ public final class Spool extends OutputStream {
         return flushed + used;
     }
 
-    /** Throws the exception with which the disk has failed a write, if any. The writer may have wrapped or ignored it. */
+    /**
+     * Throws the exception with which the disk has failed a write, if any. The writer may have wrapped or ignored it.
+     */
     public void checkWritten() throws IOException {
         if (failure != null) {
             throw failure;

@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The worker threads of a group. While a task waits for a future, the pool uses one more thread, up to a limit. Then tasks stay in the queue. If no task
- * ends any more, the running ones may be waiting for queued ones. So reserve threads take over the queue. When those are used up too, waiting throws.
- * Thread-safe.
+ * The worker threads of a group. While a task waits for a future, the pool uses one more thread, up to a limit. Then
+ * tasks stay in the queue. If no task ends any more, the running ones may be waiting for queued ones. So reserve
+ * threads take over the queue. When those are used up too, waiting throws. Thread-safe.
  */
 final class WorkerPool implements Environment.TaskExecutor {
 
@@ -99,7 +99,10 @@ final class WorkerPool implements Environment.TaskExecutor {
         }
     }
 
-    /** Runs the oldest task. After {@link #close} it runs all: that one may not be the task for which this call was accepted. */
+    /**
+     * Runs the oldest task. After {@link #close} it runs all: that one may not be the task for which this call was
+     * accepted.
+     */
     private void runQueued() {
         for (Runnable task = tasks.poll(); task != null; task = regular.isShutdown() ? tasks.poll() : null) {
             // The task before may have left its thread interrupted.

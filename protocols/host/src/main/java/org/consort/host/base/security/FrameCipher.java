@@ -10,9 +10,9 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Seals the frames of one link, or opens them: AES-GCM with the link's own key and a counter, which is not sent, since a link keeps its frames whole
- * and in order. So a sealed frame is accepted only once, in its place, on its link. At {@link SecurityLevel.Kind#AUTHENTICATED} the frame itself
- * stays readable.
+ * Seals the frames of one link, or opens them: AES-GCM with the link's own key and a counter, which is not sent, since
+ * a link keeps its frames whole and in order. So a sealed frame is accepted only once, in its place, on its link. At
+ * {@link SecurityLevel.Kind#AUTHENTICATED} the frame itself stays readable.
  *
  * <p>Works on arrays, for which JVMs have fast instructions. One thread at a time.
  */
@@ -89,8 +89,9 @@ final class FrameCipher {
     }
 
     /**
-     * The frame as it would be sent if it were encrypted, with its tag. A frame that is only authenticated gets the same tag: whoever could forge the
-     * one could forge the other. JVMs compute it faster than the tag of additional data, which they copy twice into fresh memory.
+     * The frame as it would be sent if it were encrypted, with its tag. A frame that is only authenticated gets the
+     * same tag: whoever could forge the one could forge the other. JVMs compute it faster than the tag of additional
+     * data, which they copy twice into fresh memory.
      */
     private byte[] unsent(byte[] bytes, int length) throws GeneralSecurityException {
         if (unsent.length < length + TAG_BYTES) {

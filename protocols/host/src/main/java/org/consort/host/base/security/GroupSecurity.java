@@ -12,9 +12,9 @@ import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.Transport;
 
 /**
- * How one node protects one group. In the log, and inside the host, the transport of a stack is the name of a <em>network path</em>: a transport at a
- * security level, such as {@code tcp+encrypted:k1}. So a change of the level is a migration to another path, like a change of the transport. Users
- * see the two separately. Thread-safe.
+ * How one node protects one group. In the log, and inside the host, the transport of a stack is the name of a
+ * <em>network path</em>: a transport at a security level, such as {@code tcp+encrypted:k1}. So a change of the level is
+ * a migration to another path, like a change of the transport. Users see the two separately. Thread-safe.
  */
 public final class GroupSecurity {
 
@@ -38,7 +38,8 @@ public final class GroupSecurity {
      *
      * @param forged called for each frame that came over a protected link and failed authentication, and for each
      *     forged crash report
-     * @throws IllegalArgumentException if one of them is not valid, or the configured level needs something that is missing
+     * @throws IllegalArgumentException if one of them is not valid, or the configured level needs something that is
+     *     missing
      */
     public static GroupSecurity read(String group, String node, SecuritySettings settings, Runnable forged) {
         Optional<CertificateIdentity> identity = settings.keystore().isEmpty()
@@ -171,8 +172,8 @@ public final class GroupSecurity {
     }
 
     /**
-     * The path that a node tries next when it is denied on this one: at the same level with another of its secrets, or at a higher level. It is never
-     * below the configured level, whatever other nodes say.
+     * The path that a node tries next when it is denied on this one: at the same level with another of its secrets, or
+     * at a higher level. It is never below the configured level, whatever other nodes say.
      */
     public Optional<String> nextAfter(String path) {
         List<SecurityLevel> all = new ArrayList<>();

@@ -18,11 +18,13 @@ import org.consort.spi.transport.LinkAuthenticator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key exchange of a link: both ends authenticate themselves, and get a key that only this link has. It has fresh nonces of both ends (so that
- * nothing that was recorded can be replayed), ephemeral keys of both (X25519, RFC 7748: whoever learns the secret later can't read what was recorded
- * before), and a proof over the whole transcript. It follows SIGMA (Krawczyk 2003), with the dialling side first to identify itself.
+ * The key exchange of a link: both ends authenticate themselves, and get a key that only this link has. It has fresh
+ * nonces of both ends (so that nothing that was recorded can be replayed), ephemeral keys of both (X25519, RFC 7748:
+ * whoever learns the secret later can't read what was recorded before), and a proof over the whole transcript. It
+ * follows SIGMA (Krawczyk 2003), with the dialling side first to identify itself.
  *
- * <p>{@code opening = version 1 | nonce 32 | key 44}, {@code challenge = nonce 32 | key 44}, proofs as {@link Credentials} makes them. Thread-safe.
+ * <p>{@code opening = version 1 | nonce 32 | key 44}, {@code challenge = nonce 32 | key 44}, proofs as
+ * {@link Credentials} makes them. Thread-safe.
  */
 final class KeyExchange implements LinkAuthenticator {
 
@@ -42,7 +44,10 @@ final class KeyExchange implements LinkAuthenticator {
     private static final String CURVE = "X25519";
     private final Credentials credentials;
     private final Keys keys;
-    /** Separate from the environment's random numbers: its output does not influence what a run does, and must be impossible to guess. */
+    /**
+     * Separate from the environment's random numbers: its output does not influence what a run does, and must be
+     * impossible to guess.
+     */
     private final SecureRandom random = new SecureRandom();
 
     /** Before Java 22, the curve is in a module that {@code jlink} leaves out by default. */
@@ -92,7 +97,10 @@ final class KeyExchange implements LinkAuthenticator {
         }
     }
 
-    /** The secrets of an exchange, which nobody may learn later. The link keeps the exchange for as long as it is up, so none of them stays in it. */
+    /**
+     * The secrets of an exchange, which nobody may learn later. The link keeps the exchange for as long as it is up, so
+     * none of them stays in it.
+     */
     private final class Ephemeral {
         final byte[] encoded;
         private @Nullable KeyPair pair = newPair();

@@ -9,7 +9,10 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.consort.internal.PrivateFile;
 
-/** The secrets that only the members of a group know, by name, from a file of lines {@code NAME = SECRET}. Never printed. */
+/**
+ * The secrets that only the members of a group know, by name, from a file of lines {@code NAME = SECRET}. Never
+ * printed.
+ */
 final class SecretFile {
 
     /** A shorter one could be guessed by anybody who has seen one handshake. */

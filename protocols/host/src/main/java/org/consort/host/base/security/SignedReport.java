@@ -6,8 +6,9 @@ import org.consort.MemberId;
 import org.consort.spi.transport.LinkAuthenticator.Denied;
 
 /**
- * The content of a crash report with a proof that the member itself has written it: {@code length of the content 2 | content | proof}. A member signs
- * its report while it runs, so there is no challenge, and a report can be repeated. That does no harm, since it names one incarnation.
+ * The content of a crash report with a proof that the member itself has written it: {@code length of the content 2 |
+ * content | proof}. A member signs its report while it runs, so there is no challenge, and a report can be repeated.
+ * That does no harm, since it names one incarnation.
  */
 final class SignedReport {
 

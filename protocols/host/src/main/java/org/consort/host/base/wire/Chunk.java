@@ -7,7 +7,8 @@ import java.nio.ByteBuffer;
  *
  * @param offset of its first byte in the stream
  * @param end how much of the stream the sponsor had when it sent the chunk
- * @param snapshotBytes where the snapshot ends and the log tail begins; {@link #UNKNOWN} while the snapshot is being written
+ * @param snapshotBytes where the snapshot ends and the log tail begins; {@link #UNKNOWN} while the snapshot is being
+ *     written
  * @param followed how many requests to send again the sponsor had followed
  * @param bytes borrowed; none if the sponsor only says how far it has sent the stream
  */

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The layout of a block: entries, one after the other, each
- * {@code [int length][byte kind][int target][long seq][payload]}, little-endian.
+ * The layout of a block: entries, one after the other, each {@code [int length][byte kind][int target][long
+ * seq][payload]}, little-endian.
  *
  * <p>Lengths count the payload alone. Sequence numbers in a block are consecutive.
  */
@@ -13,7 +13,9 @@ public final class Entries {
 
     /** For the model whose name the target is a hash of; target {@link #MESSAGE_TARGET} for listeners. */
     public static final int MESSAGE = 1;
-    /** Part of a message too large for one block: [int whole length][int offset of this part][byte kind it is][bytes]. */
+    /**
+     * Part of a message too large for one block: [int whole length][int offset of this part][byte kind it is][bytes].
+     */
     public static final int FRAGMENT = 2;
     /** Answers to a vote: [long vote][count]([int ordinal][bytes])… */
     public static final int TALLY = 3;

@@ -7,7 +7,10 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
-/** The frames that members exchange when an operator forces another stack on a group whose protocol can't order anything. */
+/**
+ * The frames that members exchange when an operator forces another stack on a group whose protocol can't order
+ * anything.
+ */
 public sealed interface ForceFrame {
 
     /** The largest number of member names: those of two views, and the voters. */
@@ -49,7 +52,10 @@ public sealed interface ForceFrame {
             String refusal)
             implements ForceFrame {
 
-        /** The copy by which this offer ranks. An unread log has no tail to compare, so it comes last if a readable one has all that it has applied. */
+        /**
+         * The copy by which this offer ranks. An unread log has no tail to compare, so it comes last if a readable one
+         * has all that it has applied.
+         */
         public StateCopy rankAmong(Collection<Offer> all) {
             return isLogUnread && all.stream().anyMatch(this::isIncludedIn)
                     ? new StateCopy(copy.kind(), copy.isDurable(), copy.line(), copy.epoch(), 0)

@@ -23,17 +23,23 @@ public final class FrameKind {
     public static final int JOIN_RESPONSE = 6;
     /** A transfer begins: [long transfer][long window in bytes]. */
     public static final int BEGIN = 7;
-    /** Part of a transfer: [long transfer][long offset][long end of what is known][long length of the snapshot][int requests to send again that were followed][bytes]. */
+    /**
+     * Part of a transfer: [long transfer][long offset][long end of what is known][long length of the snapshot][int
+     * requests to send again that were followed][bytes].
+     */
     public static final int CHUNK = 8;
-    /** How far the joiner is: [long transfer][long received][long processed][int requests to send again so far][long from where]. */
+    /**
+     * How far the joiner is: [long transfer][long received][long processed][int requests to send again so far][long
+     * from where].
+     */
     public static final int CREDIT = 9;
     /** The joiner has caught up and has links both ways with everybody: [long transfer][long epoch]. */
     public static final int READY = 10;
     /** A node without a link from the receiver asks for one: [text address]. */
     public static final int APPROACH = 11;
     /**
-     * A member of a lesser line or an earlier view, or one that was excluded, asks whether it may yield: {@link
-     * Heartbeat} of the asker.
+     * A member of a lesser line or an earlier view, or one that was excluded, asks whether it may yield:
+     * {@link Heartbeat} of the asker.
      */
     public static final int YIELD_ASK = 12;
     /**
@@ -41,18 +47,24 @@ public final class FrameKind {
      * of the sender.
      */
     public static final int YIELD_GRANT = 13;
-    /** The joiner has named a transfer that the sender does not serve, or no longer does: [long transfer, 0 if the joiner knows none yet]. */
+    /**
+     * The joiner has named a transfer that the sender does not serve, or no longer does: [long transfer, 0 if the
+     * joiner knows none yet].
+     */
     public static final int ENDED = 14;
 
-    /** A sponsor limits what the receiver submits to the log: [long bytes per second, {@link Long#MAX_VALUE} for no limit]. */
+    /**
+     * A sponsor limits what the receiver submits to the log: [long bytes per second, {@link Long#MAX_VALUE} for no
+     * limit].
+     */
     public static final int THROTTLE = 15;
 
     /** For a forced change of the stack: {@link ForceFrame}. */
     public static final int FORCE = 40;
 
     /**
-     * The sender will close its port for a while: [long token][long most nanoseconds]. A closed port proves nothing until it sends a {@link #PAUSE}
-     * of 0.
+     * The sender will close its port for a while: [long token][long most nanoseconds]. A closed port proves nothing
+     * until it sends a {@link #PAUSE} of 0.
      */
     public static final int AWAY = 16;
     /** The receiver of {@link #AWAY} has taken note of it: [long token]. */

@@ -11,12 +11,13 @@ import org.consort.spi.protocol.MemberCodec;
  * A node's request to be admitted to the group.
  *
  * @param joiner the node that asks; its ordinal means nothing yet
- * @param address where it can be reached over the transport on which it asks. {@code joiner} has the address on its own main transport
+ * @param address where it can be reached over the transport on which it asks. {@code joiner} has the address on its own
+ *     main transport
  * @param protocols the protocols it has, each as {@link ModuleVersion} writes it
  * @param abstractions its models and its host, in the same way
  * @param copy what it has of the group's state
- * @param others names of the nodes that may have the group's state, as far as it remembers. Only its own if it knows that it was in no group; none if it
- *     does not remember
+ * @param others names of the nodes that may have the group's state, as far as it remembers. Only its own if it knows
+ *     that it was in no group; none if it does not remember
  * @param round the number in the last response of the node that is asked; 0 if there was none
  * @param position of the state from which it can continue if it receives the entries after it
  */

@@ -12,8 +12,8 @@ import org.consort.spi.MalformedException;
  * @param why the reason, for operators
  * @param transport name of the transport that the group runs on; empty if the one that answers is not in it
  * @param addresses where members can be asked, each with its transport's name before it
- * @param roundOrIncarnation with {@link Verdict#RENEW}, the latest incarnation of the joiner's name that the group knows; with
- *     {@link Verdict#WAIT}, what the next request to the same node has to repeat; else 0
+ * @param roundOrIncarnation with {@link Verdict#RENEW}, the latest incarnation of the joiner's name that the group
+ *     knows; with {@link Verdict#WAIT}, what the next request to the same node has to repeat; else 0
  * @param others names of the nodes that may have the group's state, as far as the one that answers knows: if it is not
  *     in the group, all of them; with {@link Verdict#ACCEPTED}, those that the group continued without
  * @param copy what the one that answers has of the group's state

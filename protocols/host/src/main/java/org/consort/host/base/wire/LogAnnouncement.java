@@ -7,7 +7,8 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.protocol.MemberCodec;
 
 /**
- * What a node with a log on disk tells another node, so that their protocols can work together although they are not in one view.
+ * What a node with a log on disk tells another node, so that their protocols can work together although they are not in
+ * one view.
  *
  * @param sender the process, with its disk and its address on the transport that it runs on
  * @param copy its group's ID, its epoch, and the last entry that it has applied

@@ -7,7 +7,8 @@ import org.consort.spi.ByteWriter;
  * A member's status, as it reports it to the others once a second.
  *
  * @param clock the sender's clock, in nanoseconds since an arbitrary moment
- * @param echo the receiver's clock in its last report, plus the time since that report arrived at the sender; 0 if none has arrived
+ * @param echo the receiver's clock in its last report, plus the time since that report arrived at the sender; 0 if none
+ *     has arrived
  * @param index the last entry that it delivered
  * @param windowBytes what it has submitted and the protocol has not delivered yet
  * @param callbackBytes what waits for its listeners

@@ -15,8 +15,8 @@ import org.consort.spi.WireVersion;
 public record ModuleVersion(String name, WireVersion wire) {
 
     /**
-     * The host's own entries and its part of a snapshot. A change needs a new minor number, and must have no effect until the group's version level
-     * has reached it: members ignore entries that they can't decode.
+     * The host's own entries and its part of a snapshot. A change needs a new minor number, and must have no effect
+     * until the group's version level has reached it: members ignore entries that they can't decode.
      */
     public static final ModuleVersion HOST = new ModuleVersion("host", WireVersion.FIRST);
 

@@ -17,7 +17,8 @@ public sealed interface StackEntry {
      * A member asks for another stack.
      *
      * @param token chosen at random by the member that asks, which recognises the answer by it
-     * @param again whether it is for the current stack once more: a member needs a new epoch to update the protocol's bundle
+     * @param again whether it is for the current stack once more: a member needs a new epoch to update the protocol's
+     *     bundle
      */
     record Proposal(long token, ProtocolStack stack, boolean again) implements StackEntry {
 

@@ -6,10 +6,13 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * What a node has of its group's state. Join requests and responses, heartbeats, and offers for a forced change all describe it with this record.
+ * What a node has of its group's state. Join requests and responses, heartbeats, and offers for a forced change all
+ * describe it with this record.
  *
- * @param line for a durable copy, the ID of its group: only founding, restoring and forcing give such a group another line
- * @param index the last entry that the node has applied. A retained copy that defers to another one gives that one's index
+ * @param line for a durable copy, the ID of its group: only founding, restoring and forcing give such a group another
+ *     line
+ * @param index the last entry that the node has applied. A retained copy that defers to another one gives that one's
+ *     index
  * @param tail how much its protocol holds after that; see {@link org.consort.spi.protocol.UndeliveredTail#progress}
  * @param side present if the copy is to be compared with that of another side of a partition
  */
@@ -39,7 +42,8 @@ public record StateCopy(
     }
 
     /**
-     * A member's side of a partition. {@link org.consort.host.kernel.log.Lineage} explains the components of its history.
+     * A member's side of a partition. {@link org.consort.host.kernel.log.Lineage} explains the components of its
+     * history.
      *
      * @param number of its view
      * @param size how many members of that view it is in contact with, including itself
@@ -60,7 +64,10 @@ public record StateCopy(
         return kind != Kind.NONE && kind != Kind.FOUNDER;
     }
 
-    /** The last entry that the node has applied, even if it defers to another copy. The tail of a retained copy ends with it. */
+    /**
+     * The last entry that the node has applied, even if it defers to another copy. The tail of a retained copy ends
+     * with it.
+     */
     public long appliedIndex() {
         return kind == Kind.RETAINED && !tail.isEmpty() ? tail.get(tail.size() - 1) : index;
     }

@@ -7,7 +7,10 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** Writes several byte streams of unknown length into one, one after the other. Each consists of pieces with their length, and ends with a 0. */
+/**
+ * Writes several byte streams of unknown length into one, one after the other. Each consists of pieces with their
+ * length, and ends with a 0.
+ */
 public final class StreamFraming {
 
     private static final int PIECE_BYTES = 1 << 16;

@@ -51,9 +51,9 @@ import org.slf4j.LoggerFactory;
  * A stack change that an operator forces on a group whose protocol can't order anything any more. The member that
  * received the command asks all members that it can reach how much of the log they hold. The one with the longest log
  * delivers it, ends its epoch, and continues alone on a line that prevails over every line that was forced less often.
- * The others find that line and rejoin.
- * For a durable group, that line is a new group ID: the others stop, and join when an operator has moved their logs away. Only that one step, at one member, changes anything: whichever member dies
- * before it, the group is as it was. Group's thread.
+ * The others find that line and rejoin. For a durable group, that line is a new group ID: the others stop, and join
+ * when an operator has moved their logs away. Only that one step, at one member, changes anything: whichever member
+ * dies before it, the group is as it was. Group's thread.
  */
 public final class ForcedStackChange {
 
@@ -108,7 +108,9 @@ public final class ForcedStackChange {
     /** Of the last forced change to which this node has offered its copy. */
     private Optional<Long> offeredToken = Optional.empty();
 
-    /** Whether the group continues with another node's log. This member then ends as soon as it has answered its user. */
+    /**
+     * Whether the group continues with another node's log. This member then ends as soon as it has answered its user.
+     */
     private boolean isSuperseded;
 
     public ForcedStackChange(
@@ -472,7 +474,10 @@ public final class ForcedStackChange {
         awaitSnapshot(now, now.result.get());
     }
 
-    /** Until the new log is on disk, a crash would undo the change. The operator must not move the other logs away before that. */
+    /**
+     * Until the new log is on disk, a crash would undo the change. The operator must not move the other logs away
+     * before that.
+     */
     private void awaitSnapshot(Task now, StackChangeResult result) {
         Optional<Activity> activity = replicas.activityOf(now.chosen.orElseThrow(), result.line());
         if (!state.isDurable() || activity.equals(Optional.of(Activity.READY))) {

@@ -47,9 +47,10 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li><b>Propose.</b> One member submits the proposal.
- *   <li><b>Vote.</b> Every member applies the proposal and the answers to its {@link StackVote}, which alone holds the decision.
- *   <li><b>Prepare and answer.</b> Each member creates an idle protocol instance, links over a new transport if there is one ({@link
- *       TransportMigration}), and submits its answer.
+ *   <li><b>Vote.</b> Every member applies the proposal and the answers to its {@link StackVote}, which alone holds the
+ *       decision.
+ *   <li><b>Prepare and answer.</b> Each member creates an idle protocol instance, links over a new transport if there
+ *       is one ({@link TransportMigration}), and submits its answer.
  *   <li><b>End the epoch</b> at the block with the last missing answer.
  *   <li><b>Begin the next epoch</b> with the prepared instance.
  *   <li><b>Answer the caller</b> at the member that proposed the change.
@@ -62,8 +63,9 @@ public final class StackChange implements MembershipListener {
     private static final Logger LOG = LoggerFactory.getLogger(StackChange.class);
 
     /**
-     * How long, at most, submissions after this member's consent wait for the new epoch. What the old epoch has not delivered by its end is
-     * sent again, so little should be in flight then. But a member that is slow to consent must not hold up the others.
+     * How long, at most, submissions after this member's consent wait for the new epoch. What the old epoch has not
+     * delivered by its end is sent again, so little should be in flight then. But a member that is slow to consent must
+     * not hold up the others.
      */
     private static final long HOLD_NANOS = 20_000_000;
 
@@ -81,7 +83,10 @@ public final class StackChange implements MembershipListener {
     /** The stack that the group had when this member made each of its undecided proposals. */
     private final Map<Long, ProtocolStack> proposedOver = new HashMap<>();
 
-    /** The results of changes from memory to disk, by token, until the first entry of the new epoch shows that the state is on disk. */
+    /**
+     * The results of changes from memory to disk, by token, until the first entry of the new epoch shows that the state
+     * is on disk.
+     */
     private final Map<Long, Outcome<StackChangeResult>> unstored = new HashMap<>();
 
     private StackEntry.@Nullable Answer unsent;
@@ -278,8 +283,8 @@ public final class StackChange implements MembershipListener {
     }
 
     /**
-     * Why this member withdraws its own proposal. A proposal repeats the parts of the stack that the user did not mean to change.
-     * So it would undo a change that was ordered before it.
+     * Why this member withdraws its own proposal. A proposal repeats the parts of the stack that the user did not mean
+     * to change. So it would undo a change that was ordered before it.
      */
     private Optional<String> outdated(StackEntry.Proposal proposal) {
         ProtocolStack present = state.namedStack();
@@ -290,8 +295,8 @@ public final class StackChange implements MembershipListener {
     }
 
     /**
-     * Why this node accepts no change from a member. It always accepts another epoch of the same stack, which a bundle update at that
-     * member needs and which changes nothing.
+     * Why this node accepts no change from a member. It always accepts another epoch of the same stack, which a bundle
+     * update at that member needs and which changes nothing.
      */
     private Optional<String> unauthorized(String by, boolean again) {
         GroupSecurity security = context.security();
@@ -315,7 +320,9 @@ public final class StackChange implements MembershipListener {
         }
     }
 
-    /** Called in every duty cycle. Submits the answer that is due, and holds back or releases the submissions behind it. */
+    /**
+     * Called in every duty cycle. Submits the answer that is due, and holds back or releases the submissions behind it.
+     */
     public void sendAnswer() {
         answerIfReady();
         if (vote.pending().isEmpty() || context.now() >= heldUntilNanos) {
@@ -421,7 +428,10 @@ public final class StackChange implements MembershipListener {
         context.executors().callbacks().execute(() -> waiting.complete(outcome));
     }
 
-    /** The pending proposal is void, since another stack was forced. This node's proposals that are not in the log yet enter it later. */
+    /**
+     * The pending proposal is void, since another stack was forced. This node's proposals that are not in the log yet
+     * enter it later.
+     */
     void forget() {
         unstored.keySet()
                 .forEach(token -> conclude(

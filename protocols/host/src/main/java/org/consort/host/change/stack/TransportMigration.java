@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves this member to a proposed transport. It opens an endpoint there, announces the address with a log entry, and links with all members
- * in both directions. Only then does it agree; otherwise it names the missing link. The group's current links stay untouched until
- * {@link #commit}. {@link StackChange} runs the vote. Group's thread.
+ * Moves this member to a proposed transport. It opens an endpoint there, announces the address with a log entry, and
+ * links with all members in both directions. Only then does it agree; otherwise it names the missing link. The group's
+ * current links stay untouched until {@link #commit}. {@link StackChange} runs the vote. Group's thread.
  */
 final class TransportMigration {
 
@@ -140,7 +140,10 @@ final class TransportMigration {
         return linked(path.get(), view, endpoints);
     }
 
-    /** Counts only time in which this node was running: while it was paused itself, what it waits for could not reach it. */
+    /**
+     * Counts only time in which this node was running: while it was paused itself, what it waits for could not reach
+     * it.
+     */
     private void passTime() {
         long now = context.now();
         waitedNanos += Math.min(now - lastCheckNanos, retryNanos);
@@ -148,7 +151,8 @@ final class TransportMigration {
     }
 
     /**
-     * The timeout is twice the time for which members may be silent here without being suspected: where everything is slow, so are links.
+     * The timeout is twice the time for which members may be silent here without being suspected: where everything is
+     * slow, so are links.
      */
     private boolean isWithinTimeout() {
         return waitedNanos < 2 * silence.timeoutNanos();
@@ -218,7 +222,10 @@ final class TransportMigration {
                         "it has no link over transport '" + to + "' " + String.join(", nor ", missing)));
     }
 
-    /** The change is decided, and its epoch has ended. Moves the group to this network path, and returns false if it is on it already. */
+    /**
+     * The change is decided, and its epoch has ended. Moves the group to this network path, and returns false if it is
+     * on it already.
+     */
     boolean commit(StackVote.Decision.Change change, NetworkPath path) {
         boolean migrates = path != paths.main();
         if (migrates) {

@@ -24,8 +24,8 @@ import org.consort.spi.protocol.VoterSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks an operator's request for other voters, and repeats it to all members until the protocol has committed it. The request names the voters
- * that it expects, so a repetition changes nothing. Group's thread.
+ * Checks an operator's request for other voters, and repeats it to all members until the protocol has committed it. The
+ * request names the voters that it expects, so a repetition changes nothing. Group's thread.
  */
 public final class VoterChanges {
 

@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets the bundles of a group's modules be updated while the group runs. The caller that removes a module only queues a command for the
- * group's thread, and learns when the group no longer uses the module. If a module is missing for longer than {@code replace.limit.ms},
- * this node leaves the group until the module is back. Thread-safe.
+ * Lets the bundles of a group's modules be updated while the group runs. The caller that removes a module only queues a
+ * command for the group's thread, and learns when the group no longer uses the module. If a module is missing for
+ * longer than {@code replace.limit.ms}, this node leaves the group until the module is back. Thread-safe.
  */
 public final class BundleUpdates {
 
@@ -61,7 +61,10 @@ public final class BundleUpdates {
 
     /** @param running the current member; empty between two incarnations */
     public BundleUpdates(
-            GroupContext groupContext, GroupModels models, RetainedState retained, Supplier<Optional<Running>> running) {
+            GroupContext groupContext,
+            GroupModels models,
+            RetainedState retained,
+            Supplier<Optional<Running>> running) {
         this.status = groupContext.status();
         this.models = models;
         this.retained = retained;
@@ -72,7 +75,8 @@ public final class BundleUpdates {
     /**
      * A module is about to be removed.
      *
-     * @return true when the group no longer uses it and waits for another version; false if the group can't continue without it
+     * @return true when the group no longer uses it and waits for another version; false if the group can't continue
+     *     without it
      */
     public CompletableFuture<Boolean> moduleRemoving(Object module) {
         if (module instanceof ModelFactory factory) {
@@ -107,7 +111,10 @@ public final class BundleUpdates {
         return CompletableFuture.completedFuture(true);
     }
 
-    /** Returns true if no member can start now because a module is missing. Then {@code retry} runs when the module may be back. */
+    /**
+     * Returns true if no member can start now because a module is missing. Then {@code retry} runs when the module may
+     * be back.
+     */
     public boolean delayStart(Runnable retry) {
         List<String> absent = missingModules();
         if (absent.isEmpty()) {
@@ -121,7 +128,9 @@ public final class BundleUpdates {
         return true;
     }
 
-    /** Ends a member that started while a module was being removed, or gives it a model that was installed meanwhile. */
+    /**
+     * Ends a member that started while a module was being removed, or gives it a model that was installed meanwhile.
+     */
     public void endIfModuleMissing(MemberContext begun) {
         List<String> absent = missingModules();
         if (!absent.isEmpty()) {
@@ -133,7 +142,8 @@ public final class BundleUpdates {
 
     /** Without its transport or protocol, a member can't agree on a view, and would only wait for the timeout. */
     public void endIfUnableToLeave() {
-        if (isAway(status.transport()) || groupContext.modules().isAway(status.stack().protocol())) {
+        if (isAway(status.transport())
+                || groupContext.modules().isAway(status.stack().protocol())) {
             renew("the node is suspended while its transport or protocol is missing");
         }
     }
@@ -147,15 +157,16 @@ public final class BundleUpdates {
         }
         String protocol = status.stack().protocol();
         // A faulty protocol may never return, and it takes a member to force another one.
-        if (groupContext.modules().isAway(protocol) && status.failureOf(protocol).isEmpty()) {
+        if (groupContext.modules().isAway(protocol)
+                && status.failureOf(protocol).isEmpty()) {
             all.add(PROTOCOL + protocol + "'");
         }
         return all;
     }
 
     /**
-     * The commands of a chain run one after the other, so that two quick updates of a bundle can't overtake each other. The transport has a
-     * separate chain, since the other commands may need it.
+     * The commands of a chain run one after the other, so that two quick updates of a bundle can't overtake each other.
+     * The transport has a separate chain, since the other commands may need it.
      */
     private enum Chain {
         MODULES,
@@ -229,7 +240,8 @@ public final class BundleUpdates {
                         .findFirst()
                         .flatMap(each -> next.below(each.level())));
         if (clash.isPresent()) {
-            LOG.error("CONSORT-H605 group={} {}", groupContext.requestedSettings().name(), clash.get());
+            LOG.error(
+                    "CONSORT-H605 group={} {}", groupContext.requestedSettings().name(), clash.get());
             running.get()
                     .ifPresent(member -> member.context()
                             .execute(() ->
@@ -302,8 +314,8 @@ public final class BundleUpdates {
     }
 
     /**
-     * A group may have several network paths over one transport, at different security levels: the one that it runs on, and those that it
-     * ran on before.
+     * A group may have several network paths over one transport, at different security levels: the one that it runs on,
+     * and those that it ran on before.
      */
     private CompletableFuture<Boolean> transportRemoving(Transport transport) {
         List<UpdatableTransport> transports = groupContext.modules().transportsOf(transport);
@@ -359,7 +371,10 @@ public final class BundleUpdates {
         return isInUse || groupContext.modules().transport(status.transport()) == transport;
     }
 
-    /** Removes a transport on which other nodes may only look for the group. Its links break, and are restored with the next version. */
+    /**
+     * Removes a transport on which other nodes may only look for the group. Its links break, and are restored with the
+     * next version.
+     */
     private static CompletableFuture<Void> suspendUnused(UpdatableTransport transport) {
         transport.leave();
         return transport
@@ -429,8 +444,8 @@ public final class BundleUpdates {
     }
 
     /**
-     * Queues a command for the current member's thread. Returns false if there is no member. {@code done} completes with true if the member
-     * ends first.
+     * Queues a command for the current member's thread. Returns false if there is no member. {@code done} completes
+     * with true if the member ends first.
      */
     private boolean runInMember(
             BiConsumer<Running, CompletableFuture<Boolean>> command, CompletableFuture<Boolean> done) {
@@ -444,7 +459,10 @@ public final class BundleUpdates {
 
     private synchronized void startTimeout(String what) {
         long limit = groupContext.settings().replaceNanos();
-        LOG.info("group={} {} is being replaced", groupContext.requestedSettings().name(), what);
+        LOG.info(
+                "group={} {} is being replaced",
+                groupContext.requestedSettings().name(),
+                what);
         limits.put(what, groupContext.environment().after(limit, () -> timedOut(what, limit)));
     }
 

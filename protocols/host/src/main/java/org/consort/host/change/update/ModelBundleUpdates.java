@@ -32,9 +32,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Updates the models' state machines while the member runs. It waits until this member's submissions to the old machine are answered, saves
- * the state at an index of the log, keeps the machine's entries from there on, restores the state into the new machine, and gives it the
- * kept entries. A model that the group does not have has no state, so its machine is simply created or stopped. Group's thread.
+ * Updates the models' state machines while the member runs. It waits until this member's submissions to the old machine
+ * are answered, saves the state at an index of the log, keeps the machine's entries from there on, restores the state
+ * into the new machine, and gives it the kept entries. A model that the group does not have has no state, so its
+ * machine is simply created or stopped. Group's thread.
  */
 public final class ModelBundleUpdates {
 
@@ -140,7 +141,10 @@ public final class ModelBundleUpdates {
                 .orElse(""));
     }
 
-    /** An added model may fail at all members at once. Unless the state is on disk, they have to continue without the model. */
+    /**
+     * An added model may fail at all members at once. Unless the state is on disk, they have to continue without the
+     * model.
+     */
     public boolean postpone(String model, Throwable failure) {
         if (!context.isServing() || state.isDurable()) {
             return false;
@@ -180,7 +184,10 @@ public final class ModelBundleUpdates {
         reportPostponed();
     }
 
-    /** Gives a machine to exactly those of the models outside the group that are installed. A faulty one must not end the member. */
+    /**
+     * Gives a machine to exactly those of the models outside the group that are installed. A faulty one must not end
+     * the member.
+     */
     void followInstalled() {
         for (ModelSlot slot : models.slots()) {
             ModelStandIn standIn = postponed.get(slot.name());
@@ -286,7 +293,10 @@ public final class ModelBundleUpdates {
         }
     }
 
-    /** This member's submissions are not answered in time. Only the old machine could answer them, so the member ends and retains its state. */
+    /**
+     * This member's submissions are not answered in time. Only the old machine could answer them, so the member ends
+     * and retains its state.
+     */
     private void rejoin(Update update) {
         LOG.warn(
                 "CONSORT-H602 group={} model={} can't be replaced in place now: the group is not ordering this"

@@ -21,9 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Updates the protocol's instance while the member runs. The group begins another epoch with the same stack, and this member's instance for
- * it is created when the next version is available. The old version's instance stays until every member has ended its epoch, so it holds
- * everything that it has acknowledged for as long as any member may ask for it. Group's thread.
+ * Updates the protocol's instance while the member runs. The group begins another epoch with the same stack, and this
+ * member's instance for it is created when the next version is available. The old version's instance stays until every
+ * member has ended its epoch, so it holds everything that it has acknowledged for as long as any member may ask for it.
+ * Group's thread.
  */
 public final class ProtocolBundleUpdate implements MembershipListener {
 
@@ -144,8 +145,8 @@ public final class ProtocolBundleUpdate implements MembershipListener {
     }
 
     /**
-     * The type of the protocol that a stand-in replaces now: at a member, or at a joiner, which would come into the group with the
-     * stand-in.
+     * The type of the protocol that a stand-in replaces now: at a member, or at a joiner, which would come into the
+     * group with the stand-in.
      */
     Optional<String> absent() {
         ProtocolFactory runsOn = state.stack().factory();

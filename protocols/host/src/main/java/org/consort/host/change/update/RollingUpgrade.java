@@ -27,7 +27,10 @@ import org.consort.spi.WireVersion;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Announces this member's versions if they differ from the group's {@link VersionLevels}, and submits an operator's request to raise those. Group's thread. */
+/**
+ * Announces this member's versions if they differ from the group's {@link VersionLevels}, and submits an operator's
+ * request to raise those. Group's thread.
+ */
 public final class RollingUpgrade implements MembershipListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(RollingUpgrade.class);
@@ -77,7 +80,10 @@ public final class RollingUpgrade implements MembershipListener {
         }
     }
 
-    /** A model's bundle is stopping. If the group does not have the model, this announces that it can't be added, until {@link #endWithdrawal}. */
+    /**
+     * A model's bundle is stopping. If the group does not have the model, this announces that it can't be added, until
+     * {@link #endWithdrawal}.
+     */
     void withdraw(String model) {
         withdrawn.add(model);
         tick();

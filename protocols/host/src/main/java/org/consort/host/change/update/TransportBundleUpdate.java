@@ -81,8 +81,8 @@ public final class TransportBundleUpdate {
     }
 
     /**
-     * Called at every tick. Repeats the announcement to nodes that have not acknowledged it, since it may be lost. Checks again who is
-     * missing, since some of them may have died.
+     * Called at every tick. Repeats the announcement to nodes that have not acknowledged it, since it may be lost.
+     * Checks again who is missing, since some of them may have died.
      */
     public void tick() {
         if (removal.isPresent()) {
@@ -112,8 +112,8 @@ public final class TransportBundleUpdate {
     }
 
     /**
-     * Whether a node knows this member, may be alive, and has not acknowledged yet. It is in the view, was in an earlier one, or is linked
-     * for another reason.
+     * Whether a node knows this member, may be alive, and has not acknowledged yet. It is in the view, was in an
+     * earlier one, or is linked for another reason.
      */
     private boolean mustAcknowledge(Peer peer) {
         boolean linked = peer.isOutboundUp() || peer.isInboundUp();

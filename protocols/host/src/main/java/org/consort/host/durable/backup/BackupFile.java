@@ -25,8 +25,9 @@ import org.consort.spi.MalformedException;
 import org.consort.spi.protocol.UndeliveredTail;
 
 /**
- * The format of a backup: a line of text; then, as parts of {@link StreamFraming}, the group's name, the snapshot, each later block or view, and an
- * empty part; zeros up to a multiple of 512 bytes; the SHA-256 of all that. {@code etcdctl} requires such an end.
+ * The format of a backup: a line of text; then, as parts of {@link StreamFraming}, the group's name, the snapshot, each
+ * later block or view, and an empty part; zeros up to a multiple of 512 bytes; the SHA-256 of all that. {@code etcdctl}
+ * requires such an end.
  */
 public final class BackupFile {
     private static final FileFormat FORMAT = new FileFormat("Consort backup 1\n");

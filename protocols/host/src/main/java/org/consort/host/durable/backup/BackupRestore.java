@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Founds a group from the backup in this node's log directory. The group is new in all but its state: it has its own line, and the configured stack
- * and policy. {@link org.consort.host.durable.storage.LogStorage} deletes the file afterwards. Group's thread.
+ * Founds a group from the backup in this node's log directory. The group is new in all but its state: it has its own
+ * line, and the configured stack and policy. {@link org.consort.host.durable.storage.LogStorage} deletes the file
+ * afterwards. Group's thread.
  */
 public final class BackupRestore {
     private static final Logger LOG = LoggerFactory.getLogger(BackupRestore.class);

@@ -29,7 +29,10 @@ import org.consort.spi.protocol.UndeliveredTail;
 import org.consort.spi.protocol.VoterSet;
 import org.consort.spi.transport.Channel;
 
-/** Reads the log of a stopped node. Only the protocol can decode its records, so this resumes an instance that has no links and no disk. */
+/**
+ * Reads the log of a stopped node. Only the protocol can decode its records, so this resumes an instance that has no
+ * links and no disk.
+ */
 public final class OfflineLog {
     private OfflineLog() {}
 

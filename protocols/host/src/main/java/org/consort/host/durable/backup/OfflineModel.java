@@ -81,7 +81,10 @@ public final class OfflineModel {
         }
     }
 
-    /** An object that has these results, by method name. Other calls have no effect: clocks stand still, and requests never complete. */
+    /**
+     * An object that has these results, by method name. Other calls have no effect: clocks stand still, and requests
+     * never complete.
+     */
     private static <T> T stub(Class<T> type, Map<String, Object> results) {
         Map<Class<?>, Object> nothing = Map.of(
                 void.class,

@@ -16,8 +16,8 @@ import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.UndeliveredTail;
 
 /**
- * A group's state in a backup or a log: a snapshot, and the entries after it. It has none of the protocol's records. The entries stay
- * unapplied, so making a backup from a log needs no model.
+ * A group's state in a backup or a log: a snapshot, and the entries after it. It has none of the protocol's records.
+ * The entries stay unapplied, so making a backup from a log needs no model.
  *
  * @param group the group's name
  * @param snapshot in the format of {@link GroupSnapshot}; its checksum has been verified

@@ -20,7 +20,6 @@ import org.consort.host.admission.retained.LocalSnapshot;
 import org.consort.host.base.runtime.DataDirectory;
 import org.consort.host.base.runtime.Disk;
 import org.consort.host.base.runtime.JvmDisk;
-import org.consort.host.base.runtime.PrivateDirectory;
 import org.consort.host.base.runtime.Spool;
 import org.consort.host.kernel.context.GroupContext;
 import org.consort.host.kernel.log.GroupSnapshot;
@@ -33,8 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves the state of a group in memory before this node gives it up, if no other copy may remain. A rescue file is a {@link BackupFile}, and only an operator
- * can decide to restore it. The methods capture the state on the group's thread, and write it on the transfer executor.
+ * Saves the state of a group in memory before this node gives it up, if no other copy may remain. A rescue file is a
+ * {@link BackupFile}, and only an operator can decide to restore it. The methods capture the state on the group's
+ * thread, and write it on the transfer executor.
  */
 public final class StateRescue {
     private static final Logger LOG = LoggerFactory.getLogger(StateRescue.class);
@@ -59,7 +59,10 @@ public final class StateRescue {
         return written;
     }
 
-    /** Like {@link #written}, but also waits until the failed writes have succeeded, or are {@linkplain #giveUp given up}. Any thread. */
+    /**
+     * Like {@link #written}, but also waits until the failed writes have succeeded, or are {@linkplain #giveUp given
+     * up}. Any thread.
+     */
     public CompletableFuture<Void> settled() {
         return written.thenCompose(tried -> nonePending);
     }
@@ -105,10 +108,15 @@ public final class StateRescue {
     }
 
     private void later(Runnable task) {
-        groupContext.environment().after(RETRY_NANOS, () -> groupContext.executors().transfer().offer(task));
+        groupContext
+                .environment()
+                .after(RETRY_NANOS, () -> groupContext.executors().transfer().offer(task));
     }
 
-    /** Saves a state that this node has retained, and that the group may lack. If that fails, holds on to the state and tries again. */
+    /**
+     * Saves a state that this node has retained, and that the group may lack. If that fails, holds on to the state and
+     * tries again.
+     */
     public void saveRetained(LocalSnapshot copy) {
         copy.spool();
         copy.retain();
@@ -136,7 +144,8 @@ public final class StateRescue {
                 nonePending = nonePending.isDone() ? new CompletableFuture<>() : nonePending;
                 LOG.error("CONSORT-H205 group={} the state that this node gives up can't be saved", group, e);
             }
-            groupContext.status()
+            groupContext
+                    .status()
                     .rescueFails(Optional.of("this node holds state that the group may lack, and can't save it: "
                             + e.getMessage() + ". Free some space, and don't stop the node"));
             later(() -> {
@@ -149,7 +158,10 @@ public final class StateRescue {
         copy.close();
     }
 
-    /** Saves the state of a failing member. A model's bug strikes all members at the same entry, and the model may have applied a part of it. */
+    /**
+     * Saves the state of a failing member. A model's bug strikes all members at the same entry, and the model may have
+     * applied a part of it.
+     */
     public void saveFailed(GroupState state) {
         GroupSnapshot.Head last = state.head();
         // The models may have applied a part of the next block, and a restored group must not repeat its indexes.
@@ -171,7 +183,8 @@ public final class StateRescue {
             }
         }
         written = CompletableFuture.runAsync(
-                () -> writeFailed(head, snapshots, omitted), groupContext.executors().transfer());
+                () -> writeFailed(head, snapshots, omitted),
+                groupContext.executors().transfer());
     }
 
     /** @param omitted the models whose state can't be saved. They must not cost the others theirs */

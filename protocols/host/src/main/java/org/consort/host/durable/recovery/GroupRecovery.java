@@ -47,7 +47,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restarts this node from its log on disk, in the same way whether or not the group is running. The steps follow each other in this file:
+ * Restarts this node from its log on disk, in the same way whether or not the group is running. The steps follow each
+ * other in this file:
  *
  * <ol>
  *   <li><b>Read</b> the files. Every member begins here. If there is no log, the node joins or founds the group.
@@ -56,7 +57,8 @@ import org.slf4j.LoggerFactory;
  *   <li><b>Enter</b> the view, with an ordinary entry of the log.
  * </ol>
  *
- * <p>A node whose log is too old <b>catches up</b> with a snapshot first. See {@code docs/internals/adr/0058-fixed-voters.md}. Group's thread.
+ * <p>A node whose log is too old <b>catches up</b> with a snapshot first. See
+ * {@code docs/internals/adr/0058-fixed-voters.md}. Group's thread.
  */
 public final class GroupRecovery implements MembershipListener {
     private static final Logger LOG = LoggerFactory.getLogger(GroupRecovery.class);
@@ -123,7 +125,10 @@ public final class GroupRecovery implements MembershipListener {
 
     // ---- 1. read
 
-    /** The first step of every member, whatever stack is configured: what counts is the stack that the group had, and the log names it. */
+    /**
+     * The first step of every member, whatever stack is configured: what counts is the stack that the group had, and
+     * the log names it.
+     */
     public void begin() {
         readDueNanos = context.now() + TimeUnit.SECONDS.toNanos(EpochLog.OVERDUE_SECONDS);
         // After all that the previous incarnation has yet to write: snapshots, and then records.
@@ -261,7 +266,10 @@ public final class GroupRecovery implements MembershipListener {
         });
     }
 
-    /** The protocol of this node, which is not a member yet, delivers the log up to an index. Returns false if the state includes that already. */
+    /**
+     * The protocol of this node, which is not a member yet, delivers the log up to an index. Returns false if the state
+     * includes that already.
+     */
     public boolean replays(long index) {
         replayedIndex = index;
         return index > state.lastIndex();
@@ -409,7 +417,10 @@ public final class GroupRecovery implements MembershipListener {
         refusal = why.isEmpty() ? "" : "; " + why;
     }
 
-    /** A node runs on the transport that its log names. It tries another one for a while if a node in a later epoch is there. */
+    /**
+     * A node runs on the transport that its log names. It tries another one for a while if a node in a later epoch is
+     * there.
+     */
     private void followTransport(long nowNanos) {
         String here = state.mainPath().transport;
         String there = replicas.accepted()
@@ -482,7 +493,10 @@ public final class GroupRecovery implements MembershipListener {
                 .findFirst();
     }
 
-    /** Stops voting and acknowledging, because the models get another node's state. If that fails, the next incarnation reads the log again. */
+    /**
+     * Stops voting and acknowledging, because the models get another node's state. If that fails, the next incarnation
+     * reads the log again.
+     */
     public void beginTransfer() {
         kept = state.hasProtocol() ? state.durableProtocol().recordsToKeep() : List.of();
         context.enter(Phase.REPLACING);
@@ -563,7 +577,10 @@ public final class GroupRecovery implements MembershipListener {
         }
     }
 
-    /** The group was forced to continue with another node's log. This node neither votes nor acknowledges any more, even after a restart. */
+    /**
+     * The group was forced to continue with another node's log. This node neither votes nor acknowledges any more, even
+     * after a restart.
+     */
     public void suspendLog() {
         storage.abandon();
     }
@@ -581,7 +598,10 @@ public final class GroupRecovery implements MembershipListener {
                 && context.status().failureOf(state.stack().factory().type()).isPresent();
     }
 
-    /** Whether a failed protocol has done all that this node needs of it. If it then fails to stop, its log is still readable. */
+    /**
+     * Whether a failed protocol has done all that this node needs of it. If it then fails to stop, its log is still
+     * readable.
+     */
     public boolean isParked() {
         return hasProtocolFailed() && !parked.isEmpty();
     }

@@ -21,7 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads this node's log. A log that is damaged, or has an unknown format, ends the member, with the reason and what to do.
+ * Reads this node's log. A log that is damaged, or has an unknown format, ends the member, with the reason and what to
+ * do.
  */
 final class LogReader {
 

@@ -35,11 +35,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides with which processes the protocol of a durable group works. Besides the members, these are the nodes that have restarted with their logs. Two
- * nodes exchange {@link LogAnnouncement}s until they are in one view, and work together if each accepts the other.
+ * Decides with which processes the protocol of a durable group works. Besides the members, these are the nodes that
+ * have restarted with their logs. Two nodes exchange {@link LogAnnouncement}s until they are in one view, and work
+ * together if each accepts the other.
  *
- * <p>A node refuses a log with another group ID, a log that has diverged from its own, and a second process with the name of a living one. It then ignores
- * all other frames from there. So neither side disturbs the other, and neither gives anything up. Group's thread.
+ * <p>A node refuses a log with another group ID, a log that has diverged from its own, and a second process with the
+ * name of a living one. It then ignores all other frames from there. So neither side disturbs the other, and neither
+ * gives anything up. Group's thread.
  */
 public final class Replicas {
     private static final Logger LOG = LoggerFactory.getLogger(Replicas.class);
@@ -366,7 +368,9 @@ public final class Replicas {
                 .findFirst();
     }
 
-    /** What a node, which may be this one, does with a log of this group ID. Empty if it has none, or is out of reach. */
+    /**
+     * What a node, which may be this one, does with a log of this group ID. Empty if it has none, or is out of reach.
+     */
     public Optional<Activity> activityOf(MemberId node, long line) {
         return node.equals(context.self())
                 ? Optional.of(activity())
@@ -376,8 +380,8 @@ public final class Replicas {
     }
 
     /**
-     * A frame of a node's protocol has arrived. Returns true if it counts. On a slow link, announcements wait behind large frames, and a frame that was dropped
-     * for that reason would only be sent again.
+     * A frame of a node's protocol has arrived. Returns true if it counts. On a slow link, announcements wait behind
+     * large frames, and a frame that was dropped for that reason would only be sent again.
      */
     public boolean hears(MemberId from, long nowNanos) {
         boolean isHeard = heard.contains(from);
@@ -455,7 +459,10 @@ public final class Replicas {
                 : "";
     }
 
-    /** Names the members of a durable group's last view that are known to be running, although they can't reach this node. */
+    /**
+     * Names the members of a durable group's last view that are known to be running, although they can't reach this
+     * node.
+     */
     public Optional<String> oneWayLinks() {
         List<String> names = peers.linked().stream()
                 .filter(peer -> !peer.isInboundUp() && state.view().contains(peer.id()))

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the next incarnation of this node look for the group on another transport, once that is open. A member, or this node's log, has
- * said that the group runs there. Group's thread.
+ * Makes the next incarnation of this node look for the group on another transport, once that is open. A member, or this
+ * node's log, has said that the group runs there. Group's thread.
  */
 public final class TransportRedirect {
 
@@ -32,7 +32,10 @@ public final class TransportRedirect {
         return context.modules().hasTransport(transport);
     }
 
-    /** Redirects this node, unless it is a member by then. Opening a transport binds a port, so that is done on a worker thread. */
+    /**
+     * Redirects this node, unless it is a member by then. Opening a transport binds a port, so that is done on a worker
+     * thread.
+     */
     public void to(String transport, String why) {
         if (!opening) {
             opening = true;

@@ -14,8 +14,9 @@ import org.consort.spi.protocol.ProtocolContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log on disk of one epoch's protocol instance. Records go to the storage executor in batches, one at a time, so that everything
- * that waits in the meantime needs only one fsync. Nothing is reported as stable before the first snapshot is stable. Group's thread.
+ * The log on disk of one epoch's protocol instance. Records go to the storage executor in batches, one at a time, so
+ * that everything that waits in the meantime needs only one fsync. Nothing is reported as stable before the first
+ * snapshot is stable. Group's thread.
  */
 public final class EpochLog implements RecordLog {
 
@@ -82,7 +83,10 @@ public final class EpochLog implements RecordLog {
     /** Why the last write failed; empty if it succeeded. */
     private String writeError = "";
 
-    /** Why records don't count: a file was lost, or the first snapshot has failed. Empty again when a later snapshot is stable. */
+    /**
+     * Why records don't count: a file was lost, or the first snapshot has failed. Empty again when a later snapshot is
+     * stable.
+     */
     private String snapshotError = "";
 
     /** A step that has to succeed before a batch is written. A failure counts as one of the disk. Storage executor. */
@@ -148,7 +152,10 @@ public final class EpochLog implements RecordLog {
         reportStable();
     }
 
-    /** A snapshot could not be saved. The disk counts as failing if the log has no earlier one, because it then confirms nothing. */
+    /**
+     * A snapshot could not be saved. The disk counts as failing if the log has no earlier one, because it then confirms
+     * nothing.
+     */
     void snapshotFailed(Throwable e) {
         if (!begun) {
             setErrors(writeError, "a snapshot can't be saved: " + describe(e));

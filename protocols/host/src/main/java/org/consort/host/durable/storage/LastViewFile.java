@@ -17,16 +17,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last view of this node's member, on disk. Each change is appended to a file as {@code length 4 | crc 4 | }{@link
- * LastView}, and the last one counts. It is written twice: if one copy is damaged, the other one counts; if both are
- * invalid, the change was never stable. Each incarnation begins another file, and so does a file that has grown too
- * long. Storage executor.
+ * The last view of this node's member, on disk. Each change is appended to a file as {@code length 4 | crc 4 |
+ * }{@link LastView}, and the last one counts. It is written twice: if one copy is damaged, the other one counts; if
+ * both are invalid, the change was never stable. Each incarnation begins another file, and so does a file that has
+ * grown too long. Storage executor.
  */
 public final class LastViewFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(LastViewFile.class);
     private static final String PREFIX = "view-";
-    /** An empty file, which needs no space. It exists while the last view would keep this node from founding the group, and so shows that a view is missing. */
+    /**
+     * An empty file, which needs no space. It exists while the last view would keep this node from founding the group,
+     * and so shows that a view is missing.
+     */
     private static final String MARK = "has-view";
 
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
@@ -67,7 +70,10 @@ public final class LastViewFile {
         return last;
     }
 
-    /** Whether the first record was written to its end, both times. If the power failed before that, nobody has relied on it. */
+    /**
+     * Whether the first record was written to its end, both times. If the power failed before that, nobody has relied
+     * on it.
+     */
     private static boolean isWhole(byte[] content) {
         ByteBuffer from = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
         long size = content.length < HEADER_BYTES ? 0 : from.getInt(0);
@@ -204,7 +210,9 @@ public final class LastViewFile {
         discard();
     }
 
-    /** Deletes the views that were written, so that nobody relies on them. {@link #read} reports that they are missing. */
+    /**
+     * Deletes the views that were written, so that nobody relies on them. {@link #read} reports that they are missing.
+     */
     public void discard() throws IOException {
         close();
         List<String> all = names(disk);

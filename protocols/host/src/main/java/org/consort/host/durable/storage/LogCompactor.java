@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps an epoch log short. From time to time it takes a snapshot of the group's state and has the instance store a checkpoint. When both
- * are on disk, older records are deleted. An epoch log counts only from its first snapshot on. Group's thread.
+ * Keeps an epoch log short. From time to time it takes a snapshot of the group's state and has the instance store a
+ * checkpoint. When both are on disk, older records are deleted. An epoch log counts only from its first snapshot on.
+ * Group's thread.
  */
 final class LogCompactor {
 
@@ -105,7 +106,9 @@ final class LogCompactor {
         return mustRetry || isRequested || !epochLog.hasBegun() || isLong && further;
     }
 
-    /** Whether the writes outrun the snapshot in progress. A restart would have to read them, and the log before them. */
+    /**
+     * Whether the writes outrun the snapshot in progress. A restart would have to read them, and the log before them.
+     */
     boolean isOutrun() {
         return step != Step.IDLE
                 && epochLog.error().isEmpty()

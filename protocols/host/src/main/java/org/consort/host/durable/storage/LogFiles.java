@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import org.consort.host.base.runtime.Disk;
 
 /**
- * Reads the log that a node's earlier processes left on disk. It drops what was never reported as stable, and refuses a damaged log. It
- * changes nothing on disk, except for files that no recovery could ever need.
+ * Reads the log that a node's earlier processes left on disk. It drops what was never reported as stable, and refuses a
+ * damaged log. It changes nothing on disk, except for files that no recovery could ever need.
  */
 public final class LogFiles {
 
@@ -67,7 +67,9 @@ public final class LogFiles {
         drop(disk, file -> file.epochLog() < epochLog);
     }
 
-    /** Deletes all epoch logs that have a snapshot. A crash in between leaves the newest ones, which are a valid log. */
+    /**
+     * Deletes all epoch logs that have a snapshot. A crash in between leaves the newest ones, which are a valid log.
+     */
     static void dropAll(Disk disk) throws IOException {
         disk.delete(MARK);
         disk.forceNames();
@@ -185,7 +187,10 @@ public final class LogFiles {
         return epochLog;
     }
 
-    /** A batch that is in two segments is the same in both: the first was not known to be stable when the second was begun. */
+    /**
+     * A batch that is in two segments is the same in both: the first was not known to be stable when the second was
+     * begun.
+     */
     private void take(LogFileName name, EpochLogFiles epochLog) throws IOException {
         SegmentReader segment = SegmentReader.read(name, content(name));
         if (!segment.hasBegun()) {

@@ -11,8 +11,8 @@ import org.consort.VoterId;
 import org.consort.host.base.runtime.Disk;
 
 /**
- * The node and the group that a log belongs to, in a file beside it. If a log is copied to another node, its votes would count twice, and what
- * was acknowledged could be overwritten.
+ * The node and the group that a log belongs to, in a file beside it. If a log is copied to another node, its votes
+ * would count twice, and what was acknowledged could be overwritten.
  *
  * @param group name of the group
  * @param voter the node, and the identity that an empty disk gets
@@ -63,7 +63,9 @@ public record LogOwner(String group, VoterId voter) {
         return OptionalLong.of(found.voter().disk());
     }
 
-    /** Marks the disk as this owner's, unless it is marked already. Must be done before anything is written to the log. */
+    /**
+     * Marks the disk as this owner's, unless it is marked already. Must be done before anything is written to the log.
+     */
     public void claim(Disk disk) throws IOException {
         if (check(disk).isPresent()) {
             return;

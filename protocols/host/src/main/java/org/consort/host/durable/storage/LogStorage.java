@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the records of protocol instances on disk: an epoch log for each instance that keeps records, and snapshots for the current one.
- * Group's thread.
+ * Stores the records of protocol instances on disk: an epoch log for each instance that keeps records, and snapshots
+ * for the current one. Group's thread.
  */
 public final class LogStorage implements LogStore, EpochLog.Owner {
 
@@ -139,8 +139,8 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
     }
 
     /**
-     * True if what the current instance has sent would survive a crash by now, or never will, since the instance keeps no
-     * records.
+     * True if what the current instance has sent would survive a crash by now, or never will, since the instance keeps
+     * no records.
      */
     @Override
     public boolean hasBegun() {
@@ -250,7 +250,10 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
         void run() throws IOException;
     }
 
-    /** Snapshots are written on the same executor, so this runs after those of earlier epochs, and before those of later ones. */
+    /**
+     * Snapshots are written on the same executor, so this runs after those of earlier epochs, and before those of later
+     * ones.
+     */
     private void drop(Deletion deletion) {
         context.executors().transfer().execute(() -> {
             try {

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves the entries that a leader overwrites in this node's log, like MongoDB's rollback files. None of them was acknowledged, unless another disk has lost
- * data, and this node can't tell. A file has a line for each entry, followed by its payload and a line break.
+ * Saves the entries that a leader overwrites in this node's log, like MongoDB's rollback files. None of them was
+ * acknowledged, unless another disk has lost data, and this node can't tell. A file has a line for each entry, followed
+ * by its payload and a line break.
  */
 final class OverwrittenEntries {
     static final int FILE_LIMIT = 100;
@@ -31,7 +32,10 @@ final class OverwrittenEntries {
         unsaved.add(new Unsaved(block.copy(), firstIndex, formatter));
     }
 
-    /** Writes the blocks that were added to a new file, and deletes the oldest files. After a failure, the next call writes them again. Storage executor. */
+    /**
+     * Writes the blocks that were added to a new file, and deletes the oldest files. After a failure, the next call
+     * writes them again. Storage executor.
+     */
     void save(Disk disk) throws IOException {
         if (unsaved.isEmpty()) {
             return;

@@ -11,8 +11,8 @@ import org.consort.spi.Frame;
  * Records that go to disk together, with one fsync. Created and filled on the group's thread, then owned by the storage
  * executor.
  *
- * <p>{@code header: magic 4 | crc of what follows in it 4 | number 8 | length of the body 4 | records 4}; body: for each record
- * {@code length 4 | crc 4 | bytes}, the crc over number, place in the body and bytes. Little-endian.
+ * <p>{@code header: magic 4 | crc of what follows in it 4 | number 8 | length of the body 4 | records 4}; body: for
+ * each record {@code length 4 | crc 4 | bytes}, the crc over number, place in the body and bytes. Little-endian.
  *
  * <p>A batch is written only when the one before is stable. So damage with a valid batch after it is never a torn tail.
  */

@@ -11,8 +11,8 @@ import org.consort.host.base.runtime.FileLostException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the batches of one epoch log, each stable before the next. A segment in which a write failed is never written to again. Runs on the storage
- * executor.
+ * Writes the batches of one epoch log, each stable before the next. A segment in which a write failed is never written
+ * to again. Runs on the storage executor.
  */
 public final class SegmentWriter {
 
@@ -37,7 +37,8 @@ public final class SegmentWriter {
      * Writes a new epoch log, with the next number that no file and no other writer has.
      *
      * @param limitBytes length after which the next segment is begun
-     * @param lastEpochLog the highest number that a writer of this disk has used. Its files may have been deleted, or it may have none yet
+     * @param lastEpochLog the highest number that a writer of this disk has used. Its files may have been deleted, or
+     *     it may have none yet
      */
     public SegmentWriter(Disk disk, long limitBytes, AtomicLong lastEpochLog) {
         this.disk = disk;

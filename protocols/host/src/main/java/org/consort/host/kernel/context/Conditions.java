@@ -65,7 +65,10 @@ public final class Conditions {
             }
         }
 
-        /** Like {@link #set}, but raises the condition only when all calls of the last two seconds had a message. Call it at every tick. */
+        /**
+         * Like {@link #set}, but raises the condition only when all calls of the last two seconds had a message. Call
+         * it at every tick.
+         */
         public void setIfLasting(String why) {
             long nowNanos = clock.getAsLong();
             dueNanos = why.isEmpty() ? Long.MAX_VALUE : Math.min(dueNanos, nowNanos + LASTING_NANOS);

@@ -32,12 +32,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What users see of a group at this node, across the incarnations of its member: identity, state, view and stack. Reports each change to
- * the users' listeners. The group's thread changes it, and any thread may read it.
+ * What users see of a group at this node, across the incarnations of its member: identity, state, view and stack.
+ * Reports each change to the users' listeners. The group's thread changes it, and any thread may read it.
  */
 public final class GroupStatus {
     private static final Logger LOG = LoggerFactory.getLogger(GroupStatus.class);
-    /** A node is refused briefly while it tries its security levels, or while the group still counts its last incarnation. */
+    /**
+     * A node is refused briefly while it tries its security levels, or while the group still counts its last
+     * incarnation.
+     */
     private static final long FIRST_WARNING_NANOS = 5_000_000_000L;
 
     private static final long WARNING_PAUSE_NANOS = 60_000_000_000L;
@@ -314,7 +317,10 @@ public final class GroupStatus {
         }
     }
 
-    /** A round of the search has failed for a reason that needs an operator. Logs a warning if that persists, once a minute. */
+    /**
+     * A round of the search has failed for a reason that needs an operator. Logs a warning if that persists, once a
+     * minute.
+     */
     public void misconfigured(String why, long nowNanos) {
         if (warningDueNanos.isEmpty()) {
             warningDueNanos = OptionalLong.of(nowNanos + FIRST_WARNING_NANOS);

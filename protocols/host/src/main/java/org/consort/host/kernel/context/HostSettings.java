@@ -108,9 +108,9 @@ public record HostSettings(
             long unlistedNanos) {
 
         /**
-         * The longest time between two ticks of an idle member. Leases rely on a heartbeat in each quarter of the suspicion timeout. And it takes two
-         * ticks to miss the first seed, which has to be dialled before a new process there founds a second group. Statistics
-         * and reports of stalls need two ticks per second.
+         * The longest time between two ticks of an idle member. Leases rely on a heartbeat in each quarter of the
+         * suspicion timeout. And it takes two ticks to miss the first seed, which has to be dialled before a new
+         * process there founds a second group. Statistics and reports of stalls need two ticks per second.
          */
         public long idleLimitNanos() {
             return Math.min(
@@ -205,7 +205,8 @@ public record HostSettings(
     }
 
     /**
-     * A warning if this node is configured with a policy that the group does not have; otherwise empty. A node with the default policy accepts any.
+     * A warning if this node is configured with a policy that the group does not have; otherwise empty. A node with the
+     * default policy accepts any.
      */
     public String policyWarning(View view) {
         if (policy == View.Policy.MAJORITY
@@ -248,7 +249,9 @@ public record HostSettings(
         return new RejoinBackoff(timing.backoffNanos(), MAX_BACKOFF_FACTOR * timing.backoffNanos());
     }
 
-    /** How long a module may be missing while its bundle is updated; 0 if the node is to leave its groups immediately. */
+    /**
+     * How long a module may be missing while its bundle is updated; 0 if the node is to leave its groups immediately.
+     */
     public long replaceNanos() {
         return timing.replaceNanos();
     }
@@ -278,7 +281,10 @@ public record HostSettings(
                 unlistedMillis(settings, suspicion) * MILLI);
     }
 
-    /** In the sixth of this time by which the others outwait a lease, holders have to give up their locks. A short pause may delay that. */
+    /**
+     * In the sixth of this time by which the others outwait a lease, holders have to give up their locks. A short pause
+     * may delay that.
+     */
     private static long unlistedMillis(Settings settings, long suspicion) {
         long unlisted = settings.number("unlisted.timeout.ms", 0, 0, 3_600_000);
         if (unlisted > 0 && unlisted < UNLISTED_FACTOR * suspicion) {

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What every part of a member needs: its identity, thread, clock and phase, and the services of its group. It gives access to no other
- * part. A part receives those that it works with through its constructor.
+ * What every part of a member needs: its identity, thread, clock and phase, and the services of its group. It gives
+ * access to no other part. A part receives those that it works with through its constructor.
  *
  * <p>Group's thread, unless a method says otherwise.
  */
@@ -171,7 +171,10 @@ public final class MemberContext {
         }
     }
 
-    /** If this member has had no memory to end after a failure, tries again and returns true. Its state may be broken, so it must handle no event. */
+    /**
+     * If this member has had no memory to end after a failure, tries again and returns true. Its state may be broken,
+     * so it must handle no event.
+     */
     public boolean retriesFailure() {
         Throwable cause = failure;
         if (cause == null || hasEnded() || !executor.isCurrent()) {

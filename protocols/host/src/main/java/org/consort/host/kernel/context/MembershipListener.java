@@ -4,8 +4,8 @@ import java.util.List;
 import org.consort.View;
 
 /**
- * Receives the changes of this member's view and epoch, after they were applied to the group's state. Group's thread. Listeners are called
- * in the order in which they subscribed.
+ * Receives the changes of this member's view and epoch, after they were applied to the group's state. Group's thread.
+ * Listeners are called in the order in which they subscribed.
  */
 public interface MembershipListener {
 

@@ -15,14 +15,18 @@ import org.consort.spi.MemoryShare;
 import org.consort.spi.model.MemoryBudget;
 
 /**
- * Divides a node's heap among its groups. For buffers, each group gets an equal part. The share for state goes to whichever model uses it
- * first. Every member holds what one member submits, so a group is limited by its smallest member.
+ * Divides a node's heap among its groups. For buffers, each group gets an equal part. The share for state goes to
+ * whichever model uses it first. Every member holds what one member submits, so a group is limited by its smallest
+ * member.
  *
  * <p>Thread-safe. Each change computes the limits again, so that reading one needs no lock.
  */
 public final class NodeMemory {
 
-    /** The member property with the maximum heap in bytes. The others rely on it until the member's first report arrives. */
+    /**
+     * The member property with the maximum heap in bytes. The others rely on it until the member's first report
+     * arrives.
+     */
     public static final String HEAP_PROPERTY = "consort.heap";
 
     /** Such a message takes no more memory than the window that each sender has anyway. */
@@ -112,7 +116,10 @@ public final class NodeMemory {
             return messageBytes;
         }
 
-        /** How much this member may have in flight in large messages. Less in large groups, because it all arrives at every member. */
+        /**
+         * How much this member may have in flight in large messages. Less in large groups, because it all arrives at
+         * every member.
+         */
         public long outgoingBytes() {
             return outgoingBytes;
         }
@@ -139,7 +146,8 @@ public final class NodeMemory {
         /**
          * The budget of the model in this slot.
          *
-         * @param hasOwnLimit whether a setting limits its state. That state then takes nothing from the share of the others
+         * @param hasOwnLimit whether a setting limits its state. That state then takes nothing from the share of the
+         *     others
          */
         public MemoryBudget model(int slot, boolean hasOwnLimit) {
             synchronized (NodeMemory.this) {
@@ -150,7 +158,10 @@ public final class NodeMemory {
             }
         }
 
-        /** Follows the group's members. A voter that is away still counts, because it has to hold the state when it returns. */
+        /**
+         * Follows the group's members. A voter that is away still counts, because it has to hold the state when it
+         * returns.
+         */
         public void follow(View view, Collection<VoterId> voters) {
             changeOthers(() -> {
                 others.keySet()
@@ -171,7 +182,10 @@ public final class NodeMemory {
             changeOthers(() -> others.replace(member, capacity));
         }
 
-        /** The other members limit only this group. They report every second, so this must not take longer with more groups. */
+        /**
+         * The other members limit only this group. They report every second, so this must not take longer with more
+         * groups.
+         */
         private void changeOthers(Runnable change) {
             synchronized (NodeMemory.this) {
                 change.run();
@@ -187,7 +201,9 @@ public final class NodeMemory {
         /** The size of the group's state, as its models report it. */
         public long usedBytes() {
             synchronized (NodeMemory.this) {
-                return models.values().stream().mapToLong(model -> model.usedBytes).sum();
+                return models.values().stream()
+                        .mapToLong(model -> model.usedBytes)
+                        .sum();
             }
         }
 

@@ -1,6 +1,8 @@
 package org.consort.host.kernel.context;
 
-/** Where a member is in its life. The member has one role in each phase. {@code docs/internals/host.md} has the diagram. */
+/**
+ * Where a member is in its life. The member has one role in each phase. {@code docs/internals/host.md} has the diagram.
+ */
 public enum Phase {
     /** It reads its files, and restores the models from its log if it has one. */
     READING,

@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 import org.consort.View;
 import org.consort.host.base.wire.CrashReport;
 
-/** What the incarnations of this node's member pass on about the group, and about the log that this node may have on disk. Group's thread. */
+/**
+ * What the incarnations of this node's member pass on about the group, and about the log that this node may have on
+ * disk. Group's thread.
+ */
 public final class RecoveryNotes {
 
     private static final int REPORTS_LIMIT = 4;
@@ -34,15 +37,18 @@ public final class RecoveryNotes {
         latestIncarnation = Math.max(latestIncarnation, incarnation);
     }
 
-    /** This node's files say that an incarnation was in this line last. A line from far beyond its time was drawn at random. */
+    /**
+     * This node's files say that an incarnation was in this line last. A line from far beyond its time was drawn at
+     * random.
+     */
     public void noteLine(long line, long incarnation) {
         boolean isPlausible = View.startMillis(line) - View.startMillis(incarnation) < TimeUnit.DAYS.toMillis(30);
         lastLine = isPlausible ? line : 0;
     }
 
     /**
-     * The line of a group that this node founds. Fencing tokens start from a line's time. So if the clock was set back to before the last line, the
-     * new one begins well after that line.
+     * The line of a group that this node founds. Fencing tokens start from a line's time. So if the clock was set back
+     * to before the last line, the new one begins well after that line.
      */
     public long foundingLine(long timeBasedId) {
         long behindMillis = View.startMillis(lastLine) - View.startMillis(timeBasedId);
@@ -115,7 +121,10 @@ public final class RecoveryNotes {
         return isLastViewLost;
     }
 
-    /** Records whether this node's log should be replaced with a member's state, for example because a model has ejected it. */
+    /**
+     * Records whether this node's log should be replaced with a member's state, for example because a model has ejected
+     * it.
+     */
     public void distrust(boolean so) {
         isDistrusted = so;
     }
@@ -136,7 +145,10 @@ public final class RecoveryNotes {
         return was;
     }
 
-    /** Whether the next incarnation may look for the group on this network path: if none has done so for a while. Notes that it does. */
+    /**
+     * Whether the next incarnation may look for the group on this network path: if none has done so for a while. Notes
+     * that it does.
+     */
     public boolean mayTry(String path, long nowNanos, long pauseNanos) {
         Long last = tried.get(path);
         if (last != null && nowNanos - last < pauseNanos) {

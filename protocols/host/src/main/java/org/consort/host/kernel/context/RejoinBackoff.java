@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Makes a member that keeps leaving and rejoining wait longer each time before it is admitted again. The first rejoin is
- * immediate, then the wait doubles. Each period of five times the first wait that it stays in the view cancels one failure. The history is dropped after a quiet time of ten times the longest wait.
+ * Makes a member that keeps leaving and rejoining wait longer each time before it is admitted again. The first rejoin
+ * is immediate, then the wait doubles. Each period of five times the first wait that it stays in the view cancels one
+ * failure. The history is dropped after a quiet time of ten times the longest wait.
  */
 public final class RejoinBackoff {
 

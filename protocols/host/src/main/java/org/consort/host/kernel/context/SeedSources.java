@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The syntax of seeds that are looked up: {@code dns:HOST:PORT} and {@code file:PATH}, with or without {@code TRANSPORT@} before them. */
+/**
+ * The syntax of seeds that are looked up: {@code dns:HOST:PORT} and {@code file:PATH}, with or without
+ * {@code TRANSPORT@} before them.
+ */
 public final class SeedSources {
 
     /** Its groups are the transport prefix, the kind of source, and the rest. */

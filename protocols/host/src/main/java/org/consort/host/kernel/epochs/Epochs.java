@@ -36,9 +36,9 @@ import org.consort.spi.transport.Channel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sequence of protocol instances that order one log. Each starts where the one before it was stopped (Lamport, Malkhi,
- * Zhou 2008: stoppable state machines). The old instances keep answering frames, so that slower members can end their epoch
- * too. Group's thread.
+ * The sequence of protocol instances that order one log. Each starts where the one before it was stopped (Lamport,
+ * Malkhi, Zhou 2008: stoppable state machines). The old instances keep answering frames, so that slower members can end
+ * their epoch too. Group's thread.
  */
 public final class Epochs {
 
@@ -377,8 +377,8 @@ public final class Epochs {
     }
 
     /**
-     * The entry that ends the current epoch was delivered: whatever its instance delivers from now on does not count. Called from
-     * within a delivery; {@link #advance} follows when the instance has returned.
+     * The entry that ends the current epoch was delivered: whatever its instance delivers from now on does not count.
+     * Called from within a delivery; {@link #advance} follows when the instance has returned.
      */
     public void end() {
         current().ended = true;
@@ -464,8 +464,8 @@ public final class Epochs {
     }
 
     /**
-     * The instance that a frame is for. Null if its epoch has not started here or is closed, or if the frame came over another network
-     * path than the epoch's: frames are in order on one path only. For the hot path.
+     * The instance that a frame is for. Null if its epoch has not started here or is closed, or if the frame came over
+     * another network path than the epoch's: frames are in order on one path only. For the hot path.
      */
     @Nullable
     public Protocol protocolFor(FrameOrigin frame) {

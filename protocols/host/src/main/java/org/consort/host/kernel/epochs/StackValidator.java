@@ -82,8 +82,8 @@ public final class StackValidator {
     /**
      * Checks that a node can keep a log, if a protocol keeps one with these valid settings.
      *
-     * @throws IllegalArgumentException if the log would be in a temporary directory, which many systems clear when they boot, or if the node would give up
-     *     other nodes that have logs
+     * @throws IllegalArgumentException if the log would be in a temporary directory, which many systems clear when they
+     *     boot, or if the node would give up other nodes that have logs
      */
     public static void checkStorage(
             ProtocolFactory factory, Settings settings, Environment environment, HostSettings host) {
@@ -129,7 +129,10 @@ public final class StackValidator {
                         .isInMemory();
     }
 
-    /** The stand-in of a protocol that is being updated can't say whether it is durable: the next version stores records if the previous one did. */
+    /**
+     * The stand-in of a protocol that is being updated can't say whether it is durable: the next version stores records
+     * if the previous one did.
+     */
     private static boolean isDurable(ResolvedStack next, ResolvedStack present) {
         boolean same = next.factory().type().equals(present.factory().type())
                 && next.settings().values().equals(present.settings().values());

@@ -15,9 +15,9 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * The vote on a proposed stack: replicated state, which only log entries change. There is one proposal at a time. It needs
- * the consent of every member of one view, since these members will run the new stack. After a change of the view, all
- * members are asked again.
+ * The vote on a proposed stack: replicated state, which only log entries change. There is one proposal at a time. It
+ * needs the consent of every member of one view, since these members will run the new stack. After a change of the
+ * view, all members are asked again.
  */
 public final class StackVote {
 
@@ -64,7 +64,7 @@ public final class StackVote {
     /** Name of the member that has proposed it. */
     private String origin = "";
 
-    /** The change that all members have agreed to, until it is carried out.  */
+    /** The change that all members have agreed to, until it is carried out. */
     private Optional<Decision.Change> decided = Optional.empty();
 
     private final Set<Integer> agreed = new TreeSet<>();
@@ -150,7 +150,10 @@ public final class StackVote {
         return change;
     }
 
-    /** Asks all members again: new ones have not answered yet, and the remaining ones must be able to run the stack without those that left. */
+    /**
+     * Asks all members again: new ones have not answered yet, and the remaining ones must be able to run the stack
+     * without those that left.
+     */
     public void viewChanged(View view) {
         agreed.clear();
         endpoints

@@ -22,8 +22,9 @@ import org.consort.spi.protocol.Block;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers one block to the application: messages to listeners, outcomes to submitters. It is filled on the group's thread
- * and runs once on the callback thread. There is one task and one copy per block, however many entries the block has.
+ * Delivers one block to the application: messages to listeners, outcomes to submitters. It is filled on the group's
+ * thread and runs once on the callback thread. There is one task and one copy per block, however many entries the block
+ * has.
  */
 public final class DeliveryTask implements Runnable {
 
@@ -39,7 +40,10 @@ public final class DeliveryTask implements Runnable {
     private ByteBuffer copy = StateMachine.NOTHING;
     private int copiedFrom;
 
-    /** For each message: its position, its offset in the copy or {@link #REASSEMBLED}, and its length, which is negative if an id precedes it. */
+    /**
+     * For each message: its position, its offset in the copy or {@link #REASSEMBLED}, and its length, which is negative
+     * if an id precedes it.
+     */
     private int[] messages = new int[0];
 
     private int messageCount;

@@ -8,8 +8,8 @@ import org.consort.spi.ByteWriter;
 
 /**
  * Makes sure that a submission is applied once, even if it comes twice because two epochs delivered it: keeps the last
- * sequence number of each member's atomic entries in the log. Replicated: equal at all members at one index, and part of
- * every snapshot.
+ * sequence number of each member's atomic entries in the log. Replicated: equal at all members at one index, and part
+ * of every snapshot.
  */
 public final class DuplicateFilter {
 

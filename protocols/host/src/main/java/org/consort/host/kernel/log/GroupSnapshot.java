@@ -26,9 +26,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group's whole replicated state at one index. It is taken on the group's thread, which is fast, and written on the transfer executor.
+ * A group's whole replicated state at one index. It is taken on the group's thread, which is fast, and written on the
+ * transfer executor.
  *
- * <p>A snapshot is a sequence of parts: the head, then one part for each unfinished large message, then one for each model.
+ * <p>A snapshot is a sequence of parts: the head, then one part for each unfinished large message, then one for each
+ * model.
  */
 public final class GroupSnapshot {
 
@@ -141,8 +143,8 @@ public final class GroupSnapshot {
     }
 
     /**
-     * The group's state does not fit into this JVM. Another attempt would only burden the other members, so this member ends and says what
-     * to do.
+     * The group's state does not fit into this JVM. Another attempt would only burden the other members, so this member
+     * ends and says what to do.
      */
     public static void failOutOfMemory(MemberContext context) {
         String why = "the group's state needs more memory than this JVM's maximum heap ("

@@ -9,9 +9,9 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * A fingerprint of a group's history: where it was founded, how much it has ordered, and which views it went through. Two sides that a wrong proof of
- * death has separated can have the same line and the same view number, and only the fingerprint tells them apart. Replicated: equal at all
- * members at one index, and part of every snapshot.
+ * A fingerprint of a group's history: where it was founded, how much it has ordered, and which views it went through.
+ * Two sides that a wrong proof of death has separated can have the same line and the same view number, and only the
+ * fingerprint tells them apart. Replicated: equal at all members at one index, and part of every snapshot.
  */
 public final class Lineage {
 
@@ -32,8 +32,8 @@ public final class Lineage {
     private final NavigableMap<Long, Long> termIds = new TreeMap<>();
 
     /**
-     * Identifies the leader's term in which an entry of a durable group was ordered. Two logs that have the same ID at an
-     * index are equal up to there. {@link #UNKNOWN} if it is long past.
+     * Identifies the leader's term in which an entry of a durable group was ordered. Two logs that have the same ID at
+     * an index are equal up to there. {@link #UNKNOWN} if it is long past.
      */
     public long termIdAt(long index) {
         Map.Entry<Long, Long> term = termIds.floorEntry(index);
@@ -53,7 +53,10 @@ public final class Lineage {
         return origin;
     }
 
-    /** The latest time at which the group was founded or {@linkplain View#restartsAfter restarted}. Revisions and fencing tokens continue from it. */
+    /**
+     * The latest time at which the group was founded or {@linkplain View#restartsAfter restarted}. Revisions and
+     * fencing tokens continue from it.
+     */
     public long restartMillis() {
         return restartMillis;
     }
@@ -69,8 +72,8 @@ public final class Lineage {
     }
 
     /**
-     * A digest of all blocks and views so far. Two sides can order different blocks within one view, so the digest of the views does not
-     * identify a state.
+     * A digest of all blocks and views so far. Two sides can order different blocks within one view, so the digest of
+     * the views does not identify a state.
      */
     public long history() {
         return history;
@@ -116,7 +119,10 @@ public final class Lineage {
         }
     }
 
-    /** Identifies all views up to the one of this number; {@link #UNKNOWN} for a later one, and for one that is long past. */
+    /**
+     * Identifies all views up to the one of this number; {@link #UNKNOWN} for a later one, and for one that is long
+     * past.
+     */
     public long digestAt(long view) {
         return view > number || view <= number - KEPT || view < 0 ? UNKNOWN : digests[(int) (view % KEPT)];
     }

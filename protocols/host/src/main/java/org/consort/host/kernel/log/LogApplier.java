@@ -28,8 +28,8 @@ import org.consort.spi.WireVersion;
 import org.consort.spi.protocol.Block;
 
 /**
- * Applies every entry of the log once, in order, to this member's models: the replicated state of a group at one member. Group's thread.
- * Allocates nothing per entry, except what a model or a listener asks for.
+ * Applies every entry of the log once, in order, to this member's models: the replicated state of a group at one
+ * member. Group's thread. Allocates nothing per entry, except what a model or a listener asks for.
  */
 public final class LogApplier {
 
@@ -41,7 +41,9 @@ public final class LogApplier {
         /** A proposal of another stack, or an answer to one. The payload is borrowed. */
         void stack(ByteReader payload, Member origin, long index);
 
-        /** The version levels have risen. Throws if this node does not support them, so that it applies nothing more. */
+        /**
+         * The version levels have risen. Throws if this node does not support them, so that it applies nothing more.
+         */
         void levelsRaised();
 
         /** An added model has failed to start. Returns true if a stand-in has taken its place. */
@@ -81,7 +83,13 @@ public final class LogApplier {
     private int done;
 
     public LogApplier(MemberId self, SubmissionQueue submissions, GroupContext groupContext, HostEntries hostEntries) {
-        this(self, submissions, groupContext.executors().callbacks(), groupContext.status().listeners(), groupContext.counters(), hostEntries);
+        this(
+                self,
+                submissions,
+                groupContext.executors().callbacks(),
+                groupContext.status().listeners(),
+                groupContext.counters(),
+                hostEntries);
     }
 
     public LogApplier(

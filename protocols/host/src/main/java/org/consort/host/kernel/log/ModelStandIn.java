@@ -21,8 +21,8 @@ import org.consort.spi.model.StateMachine;
 import org.consort.spi.protocol.Tally;
 
 /**
- * Stands in for a model's machine while its bundle is updated: buffers what the log has for the machine, within a limit, and passes
- * it to the next machine. Group's thread.
+ * Stands in for a model's machine while its bundle is updated: buffers what the log has for the machine, within a
+ * limit, and passes it to the next machine. Group's thread.
  */
 public final class ModelStandIn implements StateMachine {
 

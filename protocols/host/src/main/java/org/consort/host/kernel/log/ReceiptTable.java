@@ -6,7 +6,10 @@ import org.consort.Receipt;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
-/** Receipts by hashes of 128 bits, in the order of their arrival. The table is flat, so that a snapshot is cheap. Nothing is ever removed. */
+/**
+ * Receipts by hashes of 128 bits, in the order of their arrival. The table is flat, so that a snapshot is cheap.
+ * Nothing is ever removed.
+ */
 final class ReceiptTable {
 
     private static final int ROW = 4;

@@ -19,13 +19,19 @@ import org.consort.spi.model.StateMachine;
 import org.consort.spi.protocol.Tally;
 import org.jspecify.annotations.Nullable;
 
-/** The models' state machines of one incarnation, found by the target hash that entries carry. Machines can be added, replaced and removed. Group's thread. */
+/**
+ * The models' state machines of one incarnation, found by the target hash that entries carry. Machines can be added,
+ * replaced and removed. Group's thread.
+ */
 public final class StateMachineLookup {
 
     /** One model. */
     public record Model(String name, int target, StateMachine machine, ModelVersion version) {
 
-        /** Wraps what the machine has thrown, so that it ends the member. A {@link MalformedException} would otherwise pass for a bad frame. */
+        /**
+         * Wraps what the machine has thrown, so that it ends the member. A {@link MalformedException} would otherwise
+         * pass for a bad frame.
+         */
         IllegalStateException failure(RuntimeException e) {
             return new IllegalStateException("model '" + name + "' threw " + e, e);
         }
@@ -96,7 +102,10 @@ public final class StateMachineLookup {
         return List.copyOf(Arrays.asList(byTarget));
     }
 
-    /** The group's models. Other machines get nothing from the log and are in no snapshot, so they are empty when the group adds them. */
+    /**
+     * The group's models. Other machines get nothing from the log and are in no snapshot, so they are empty when the
+     * group adds them.
+     */
     public List<Model> enabled(VersionLevels levels) {
         return Stream.of(byTarget).filter(model -> levels.has(model.name())).toList();
     }

@@ -10,10 +10,11 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
 /**
- * Remembers the receipts of messages that were submitted with an id, so that a message that is submitted again, at any member, is delivered once.
- * Replicated: equal at all members at one index, and part of every snapshot.
+ * Remembers the receipts of messages that were submitted with an id, so that a message that is submitted again, at any
+ * member, is delivered once. Replicated: equal at all members at one index, and part of every snapshot.
  *
- * <p>It remembers at least the last {@value #REMEMBERED} ids, and at most twice as many: when the younger half is full, the older half is dropped.
+ * <p>It remembers at least the last {@value #REMEMBERED} ids, and at most twice as many: when the younger half is full,
+ * the older half is dropped.
  */
 public final class SubmissionIds {
 

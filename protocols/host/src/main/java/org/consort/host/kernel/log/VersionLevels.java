@@ -15,9 +15,9 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.WireVersion;
 
 /**
- * The version level of the host and of each model, and the versions that members have announced. Replicated: equal at all members at one index, and
- * part of every snapshot. A level rises only to what every member has announced itself, so no member can make the others stop. Group's thread,
- * unless a method says otherwise.
+ * The version level of the host and of each model, and the versions that members have announced. Replicated: equal at
+ * all members at one index, and part of every snapshot. A level rises only to what every member has announced itself,
+ * so no member can make the others stop. Group's thread, unless a method says otherwise.
  */
 public final class VersionLevels {
 

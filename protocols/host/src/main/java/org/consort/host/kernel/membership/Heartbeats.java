@@ -17,7 +17,10 @@ import org.consort.host.kernel.peers.Peers;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.spi.ByteWriter;
 
-/** Sends heartbeats to all nodes that this member is linked with, unless other frames already show that it is alive. Group's thread. */
+/**
+ * Sends heartbeats to all nodes that this member is linked with, unless other frames already show that it is alive.
+ * Group's thread.
+ */
 public final class Heartbeats implements MembershipListener {
 
     private static final int MEMBER_INTERVAL_FACTOR = 5;
@@ -27,7 +30,9 @@ public final class Heartbeats implements MembershipListener {
         NONE,
         /** Sends its own state. */
         HEARTBEAT,
-        /** Asks whether it may yield. Heartbeats can be old, so only an answer shows that the other side still exists. */
+        /**
+         * Asks whether it may yield. Heartbeats can be old, so only an answer shows that the other side still exists.
+         */
         ASK_TO_YIELD,
         /** Allows the other one to yield. */
         GRANT_YIELD,
@@ -99,7 +104,10 @@ public final class Heartbeats implements MembershipListener {
         }
     }
 
-    /** Records the view in a member's heartbeat, and replies as the policy decides. The policy sees the previous view of the sender. */
+    /**
+     * Records the view in a member's heartbeat, and replies as the policy decides. The policy sees the previous view of
+     * the sender.
+     */
     public void onHeartbeat(Peer from, Heartbeat theirs, Policy policy, long nowNanos) {
         if (theirs.copy().isMember()) {
             reply(from, theirs, policy.decide(PeerSummary.of(from), theirs, nowNanos), nowNanos);

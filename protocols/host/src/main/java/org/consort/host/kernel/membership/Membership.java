@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes this member's view and epoch, and publishes each change to the {@link MembershipListener}s. It knows none of them. Group's
- * thread.
+ * Changes this member's view and epoch, and publishes each change to the {@link MembershipListener}s. It knows none of
+ * them. Group's thread.
  */
 public final class Membership {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
@@ -77,7 +77,10 @@ public final class Membership {
         found(context.notes().foundingLine(context.environment().timeBasedId()), 1, 0);
     }
 
-    /** Founds the group with the state that the models have. It must know neither this index nor this ordinal, nor any later one. */
+    /**
+     * Founds the group with the state that the models have. It must know neither this index nor this ordinal, nor any
+     * later one.
+     */
     public void found(long line, long index, int ordinal) {
         Member self = context.introduction();
         View view = new View(
@@ -96,7 +99,10 @@ public final class Membership {
         start(view, 1, false);
     }
 
-    /** Returns true once a joiner is known to be able to run the group's protocol. After a failure it tells the user why, and tries again later. */
+    /**
+     * Returns true once a joiner is known to be able to run the group's protocol. After a failure it tells the user
+     * why, and tries again later.
+     */
     public boolean prepareProtocol() {
         ResolvedStack stack = state.stack();
         if (context.now() < prepareAgainNanos) {
@@ -226,7 +232,10 @@ public final class Membership {
         }
     }
 
-    /** The view stays the same, but its members have the addresses of another transport. {@link #beginEpoch} publishes that. */
+    /**
+     * The view stays the same, but its members have the addresses of another transport. {@link #beginEpoch} publishes
+     * that.
+     */
     public void moved(View same) {
         applier.moved(same);
     }
@@ -243,8 +252,9 @@ public final class Membership {
     }
 
     /**
-     * Delivers what this member holds, and returns the number of entries. A member may hold a view without itself, which was not decided. It can't enter that
-     * view and continue: then it stays in the one before, and blocks of members that joined later can't be applied.
+     * Delivers what this member holds, and returns the number of entries. A member may hold a view without itself,
+     * which was not decided. It can't enter that view and continue: then it stays in the one before, and blocks of
+     * members that joined later can't be applied.
      *
      * @param line the line on which this member continues. The held views are installed on it, because they may be
      *     undecided: the old line may give their numbers to other views
@@ -287,8 +297,8 @@ public final class Membership {
     }
 
     /**
-     * The version of the protocol that this member waited for is available. Its instance begins; at a joiner it begins with the first view
-     * that has the joiner in it.
+     * The version of the protocol that this member waited for is available. Its instance begins; at a joiner it begins
+     * with the first view that has the joiner in it.
      *
      * @throws IllegalArgumentException if it refuses the settings
      */

@@ -11,8 +11,8 @@ import org.consort.host.kernel.peers.Peers;
 import org.consort.spi.ByteWriter;
 
 /**
- * The other nodes, as joins, merges and recoveries see them. These read summaries, ask for links and send frames. They can't change a
- * node's role or the evidence of its failure. Group's thread.
+ * The other nodes, as joins, merges and recoveries see them. These read summaries, ask for links and send frames. They
+ * can't change a node's role or the evidence of its failure. Group's thread.
  */
 public final class PeerLinks {
 

@@ -23,7 +23,10 @@ import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
 
-/** Gives the protocol instances their input: frames, the blocks that wait to be ordered, and what is known about links and failures. Group's thread. */
+/**
+ * Gives the protocol instances their input: frames, the blocks that wait to be ordered, and what is known about links
+ * and failures. Group's thread.
+ */
 public final class ProtocolDriver implements MembershipListener {
 
     private static final Delivery[] LEVELS = {Delivery.ATOMIC, Delivery.RELIABLE, Delivery.BEST_EFFORT};
@@ -85,7 +88,10 @@ public final class ProtocolDriver implements MembershipListener {
         }
     }
 
-    /** Replays the frames that arrived before their epoch had begun here. Only then does it report which members are gone. */
+    /**
+     * Replays the frames that arrived before their epoch had begun here. Only then does it report which members are
+     * gone.
+     */
     public void replayEarly(long now) {
         early.replay(this::earlyFrame);
         for (Peer peer : List.copyOf(peers.members())) {

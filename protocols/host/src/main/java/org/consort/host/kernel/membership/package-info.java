@@ -1,5 +1,6 @@
 /**
- * Installs views and starts epochs, and publishes these changes to the other parts of the member. Also sends heartbeats.
+ * Installs views and starts epochs, and publishes these changes to the other parts of the member. Also sends
+ * heartbeats.
  *
  * <p>Read {@link org.consort.host.kernel.membership.Membership} first.
  */

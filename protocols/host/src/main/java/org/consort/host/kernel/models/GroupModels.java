@@ -128,7 +128,10 @@ public final class GroupModels {
                 .toList();
     }
 
-    /** Creates the state machines of one incarnation, in the state before any entry, with a stand-in for each missing model of the group. Group's thread. */
+    /**
+     * Creates the state machines of one incarnation, in the state before any entry, with a stand-in for each missing
+     * model of the group. Group's thread.
+     */
     public StateMachineLookup machines(BiFunction<Integer, Integer, StateMachineContext> contexts) {
         List<StateMachineLookup.Model> machines = new ArrayList<>();
         for (ModelSlot slot : slots) {

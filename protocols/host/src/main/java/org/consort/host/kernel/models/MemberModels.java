@@ -1,6 +1,5 @@
 package org.consort.host.kernel.models;
 
-import org.consort.spi.model.MemoryBudget;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -20,8 +19,12 @@ import org.consort.host.kernel.log.StateMachineLookup;
 import org.consort.host.kernel.ordering.LinearizableReads;
 import org.consort.host.kernel.ordering.VoteAnswers;
 import org.consort.host.kernel.submission.SubmissionQueue;
+import org.consort.spi.model.MemoryBudget;
 
-/** The models of one incarnation of the member: creates their state machines and contexts, and runs their timers. Group's thread. */
+/**
+ * The models of one incarnation of the member: creates their state machines and contexts, and runs their timers.
+ * Group's thread.
+ */
 public final class MemberModels {
 
     private final MemberContext context;
@@ -105,7 +108,10 @@ public final class MemberModels {
         return models.slots();
     }
 
-    /** Records which models the group has. Only a member can tell that it lacks one: others may not have reached the end of the log. */
+    /**
+     * Records which models the group has. Only a member can tell that it lacks one: others may not have reached the end
+     * of the log.
+     */
     public void followLevels() {
         for (ModelSlot slot : models.slots()) {
             // A model whose start is postponed stays disabled until it is installed.

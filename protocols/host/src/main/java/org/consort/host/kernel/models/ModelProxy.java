@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The object that users hold of a model whose API is an interface: forwards calls to the installed version of the model. Whatever users
- * have registered is registered with the next version again, so that neither they nor this object keep a class of the old one.
- * Thread-safe.
+ * The object that users hold of a model whose API is an interface: forwards calls to the installed version of the
+ * model. Whatever users have registered is registered with the next version again, so that neither they nor this object
+ * keep a class of the old one. Thread-safe.
  */
 public final class ModelProxy implements InvocationHandler {
 

@@ -76,7 +76,10 @@ public final class ModelSlot {
         return number;
     }
 
-    /** Whether the group has this model, as far as this node knows. Until it has joined, it assumes so for the models that it started with. */
+    /**
+     * Whether the group has this model, as far as this node knows. Until it has joined, it assumes so for the models
+     * that it started with.
+     */
     public boolean isEnabled() {
         return isEnabled;
     }

@@ -17,9 +17,9 @@ import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 
 /**
- * One group's transports, its models until they are created, and all protocols of the node. A protocol that was here once always has
- * a stand-in: its bundle may vanish at any moment, even between a vote for it and its first epoch, and the group may learn of that
- * only afterwards. Thread-safe.
+ * One group's transports, its models until they are created, and all protocols of the node. A protocol that was here
+ * once always has a stand-in: its bundle may vanish at any moment, even between a vote for it and its first epoch, and
+ * the group may learn of that only afterwards. Thread-safe.
  */
 public final class GroupModules {
 
@@ -37,8 +37,8 @@ public final class GroupModules {
     }
 
     /**
-     * The transport of this network path, at the path's security level. Opens the transport if it is not open yet, which
-     * may take a while.
+     * The transport of this network path, at the path's security level. Opens the transport if it is not open yet,
+     * which may take a while.
      *
      * @throws IllegalArgumentException if there is no such transport, with a list of the available ones; or if this
      *     node can't provide the level
@@ -67,7 +67,10 @@ public final class GroupModules {
         return Objects.requireNonNull(transports.get(name));
     }
 
-    /** Whether this node's configuration has the transport of this path. Only such a transport is opened when another node asks for it. */
+    /**
+     * Whether this node's configuration has the transport of this path. Only such a transport is opened when another
+     * node asks for it.
+     */
     public boolean hasTransport(String path) {
         return registry.hasTransport(SecurityLevel.transport(path)) || hasReplaceable(path);
     }
@@ -84,7 +87,10 @@ public final class GroupModules {
         return open;
     }
 
-    /** The replaceable transports that this transport is behind now: one for each security level at which the group has used it. */
+    /**
+     * The replaceable transports that this transport is behind now: one for each security level at which the group has
+     * used it.
+     */
     public synchronized List<UpdatableTransport> transportsOf(Transport transport) {
         return transports.values().stream()
                 .filter(replaceableTransport -> replaceableTransport.isOf(transport))

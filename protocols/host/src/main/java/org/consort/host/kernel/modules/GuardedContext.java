@@ -14,7 +14,10 @@ import org.consort.spi.protocol.Tally;
 import org.consort.spi.protocol.VoterSet;
 import org.consort.spi.transport.Channel;
 
-/** Passes a protocol's calls to the host across a {@link ProtocolGuard}, unless they have no effect. Calls on the hot path allocate nothing. */
+/**
+ * Passes a protocol's calls to the host across a {@link ProtocolGuard}, unless they have no effect. Calls on the hot
+ * path allocate nothing.
+ */
 record GuardedContext(DurableContext host, ProtocolFactory factory, ProtocolGuard guard) implements DurableContext {
 
     private void run(Runnable method) {

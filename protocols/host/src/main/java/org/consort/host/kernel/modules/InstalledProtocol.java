@@ -12,7 +12,9 @@ import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
 
-/** A protocol's factory that is asked for each constant only once, at a time when its failure does no harm. Thread-safe. */
+/**
+ * A protocol's factory that is asked for each constant only once, at a time when its failure does no harm. Thread-safe.
+ */
 public final class InstalledProtocol implements ProtocolFactory {
 
     private final ProtocolFactory factory;

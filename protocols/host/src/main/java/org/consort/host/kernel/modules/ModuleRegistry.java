@@ -18,7 +18,10 @@ public interface ModuleRegistry {
      */
     Transport transport(String name);
 
-    /** Whether this node's configuration has a transport of this name. Only such a transport is opened when another node asks for it. */
+    /**
+     * Whether this node's configuration has a transport of this name. Only such a transport is opened when another node
+     * asks for it.
+     */
     boolean hasTransport(String name);
 
     /** The transports that are open now, by name. */

@@ -14,8 +14,9 @@ import org.consort.spi.protocol.ProtocolFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The boundary between one member and the code of its protocols. Every call in either direction crosses it. So it can tell which protocol has
- * thrown an exception or hangs, and can keep a hung thread from ever returning to the host. See {@code docs/internals/adr/0062-faulty-protocols.md}.
+ * The boundary between one member and the code of its protocols. Every call in either direction crosses it. So it can
+ * tell which protocol has thrown an exception or hangs, and can keep a hung thread from ever returning to the host. See
+ * {@code docs/internals/adr/0062-faulty-protocols.md}.
  *
  * <p>Group's thread, except for the methods that are marked for the watchdog.
  */
@@ -23,7 +24,10 @@ public final class ProtocolGuard {
 
     private final BiConsumer<ProtocolFactory, Throwable> onFailure;
 
-    /** Odd while the thread is in a protocol's code. Writing it publishes the member's state, and the next two fields, to the watchdog. */
+    /**
+     * Odd while the thread is in a protocol's code. Writing it publishes the member's state, and the next two fields,
+     * to the watchdog.
+     */
     private final AtomicLong crossings = new AtomicLong();
 
     /** Counts the calls of protocols, and their deliveries. */
@@ -108,7 +112,10 @@ public final class ProtocolGuard {
         crossings.setRelease(crossings.getPlain() | 1);
     }
 
-    /** A protocol returns to the host, or calls it. As in Dekker's algorithm, either this sees the fence, or {@link #fence} sees the crossing. */
+    /**
+     * A protocol returns to the host, or calls it. As in Dekker's algorithm, either this sees the fence, or
+     * {@link #fence} sees the crossing.
+     */
     void exit() {
         crossings.set((crossings.getPlain() | 1) + 1);
         while (isFenced) {
@@ -118,7 +125,10 @@ public final class ProtocolGuard {
         }
     }
 
-    /** The protocol that has neither returned nor delivered since the last sample, unless it waits for the host. Watchdog. */
+    /**
+     * The protocol that has neither returned nor delivered since the last sample, unless it waits for the host.
+     * Watchdog.
+     */
     public Optional<ProtocolFactory> sample() {
         long now = crossings.get();
         boolean isStuck = progress == sampledProgress && (now % 2 == 1 || now != sampledCrossings);
@@ -137,7 +147,9 @@ public final class ProtocolGuard {
         return crossings.get() % 2 == 1;
     }
 
-    /** Refuses all further calls of protocols, which could block the watchdog too. Watchdog, once it owns the member. */
+    /**
+     * Refuses all further calls of protocols, which could block the watchdog too. Watchdog, once it owns the member.
+     */
     public void close() {
         isClosed = true;
     }

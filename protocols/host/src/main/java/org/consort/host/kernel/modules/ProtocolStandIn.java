@@ -37,8 +37,8 @@ public record ProtocolStandIn(String type, WireVersion wire) implements Protocol
 
     /**
      * Keeps an epoch's initial state for the next version. To members that have started the epoch, this one seems to do
-     * nothing: it has acknowledged nothing, so there is nothing that it could forget. The {@link
-     * org.consort.host.kernel.membership.ProtocolDriver} keeps the frames for it.
+     * nothing: it has acknowledged nothing, so there is nothing that it could forget. The
+     * {@link org.consort.host.kernel.membership.ProtocolDriver} keeps the frames for it.
      */
     public static final class Instance implements DurableProtocol {
 

@@ -19,9 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits memory use when this member's callbacks lag behind. It asks all members to stop submitting
- * until this member has caught up. Their submission queues then fill up and answer BUSY, while heartbeats, views and the protocol continue.
- * A callback that makes no progress for too long must not block the others: this member then leaves and says why.
+ * Limits memory use when this member's callbacks lag behind. It asks all members to stop submitting until this member
+ * has caught up. Their submission queues then fill up and answer BUSY, while heartbeats, views and the protocol
+ * continue. A callback that makes no progress for too long must not block the others: this member then leaves and says
+ * why.
  *
  * <p>It also passes on a sponsor's limit on writes, which slows the members down but does not stop them. Snapshots that
  * run out of memory use the same limit. Group's thread.
@@ -85,7 +86,8 @@ public final class Backpressure {
     }
 
     /**
-     * Tells all members how many bytes per second each may write, for the sake of this member's joiners and snapshots. Called at every tick.
+     * Tells all members how many bytes per second each may write, for the sake of this member's joiners and snapshots.
+     * Called at every tick.
      *
      * @param isLogTooLong whether a restart could not hold much more of the log on disk
      */

@@ -39,7 +39,10 @@ public final class LinearizableReads implements MembershipListener {
     /** Requests in flight: two, so that a read that arrives during one request need not wait for its answer. */
     private static final int REQUESTS_LIMIT = 2;
 
-    /** If answers take long, a further request follows after this time. Otherwise a lease could run out between two of them. */
+    /**
+     * If answers take long, a further request follows after this time. Otherwise a lease could run out between two of
+     * them.
+     */
     private static final long PATIENCE_NANOS = 50_000_000L;
 
     private static final int SLOW_REQUESTS_LIMIT = 16;
@@ -89,8 +92,9 @@ public final class LinearizableReads implements MembershipListener {
     }
 
     /**
-     * Calls back on the group's thread once this member has applied all that was acknowledged when this was called. If that is impossible,
-     * the callback gets a rejection: immediately on the calling thread, or later on the callback thread. Any thread.
+     * Calls back on the group's thread once this member has applied all that was acknowledged when this was called. If
+     * that is impossible, the callback gets a rejection: immediately on the calling thread, or later on the callback
+     * thread. Any thread.
      */
     public void ask(Consumer<Outcome<Receipt>> then) {
         boolean wake = false;
@@ -282,7 +286,9 @@ public final class LinearizableReads implements MembershipListener {
         ask.then().accept(outcome);
     }
 
-    /** Runs on the callback thread: what a user has chained to the future may block, and the group's thread must not. */
+    /**
+     * Runs on the callback thread: what a user has chained to the future may block, and the group's thread must not.
+     */
     private void reject(PendingRead ask, Outcome.NotExecuted<?> rejected) {
         release();
         context.executors().callbacks().complete(() -> ask.then().accept(rejected.asFailure()));

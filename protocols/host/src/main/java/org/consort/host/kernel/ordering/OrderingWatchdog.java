@@ -102,7 +102,10 @@ public final class OrderingWatchdog {
                 + new ForceAdvice(context.name(), state.namedStack()).command();
     }
 
-    /** Members that have not ended an earlier epoch are alive, so nobody suspects them, and no protocol knows of more than its own epoch. */
+    /**
+     * Members that have not ended an earlier epoch are alive, so nobody suspects them, and no protocol knows of more
+     * than its own epoch.
+     */
     private String behind(long nowNanos) {
         List<String> names = !pauses.isPaused()
                 ? List.of()

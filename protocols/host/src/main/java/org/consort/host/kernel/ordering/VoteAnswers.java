@@ -24,9 +24,9 @@ import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.Tally;
 
 /**
- * Makes sure that this member's answer to every vote gets into the log: by the protocol's collection if it collects, or through the log
- * itself if it doesn't, or if a view change may have lost the collection. An answer that arrives twice does no harm, since the tallies of
- * one vote are merged by ordinal. Group's thread.
+ * Makes sure that this member's answer to every vote gets into the log: by the protocol's collection if it collects, or
+ * through the log itself if it doesn't, or if a view change may have lost the collection. An answer that arrives twice
+ * does no harm, since the tallies of one vote are merged by ordinal. Group's thread.
  */
 public final class VoteAnswers implements MembershipListener {
 
@@ -47,7 +47,10 @@ public final class VoteAnswers implements MembershipListener {
         this.submissions = submissions;
     }
 
-    /** This member's answer. A joiner that replays the entry that opened a vote has none: it is not in the view that was asked. */
+    /**
+     * This member's answer. A joiner that replays the entry that opened a vote has none: it is not in the view that was
+     * asked.
+     */
     public void answer(long voteId, byte[] answer) {
         if (!context.isServing()) {
             return;
@@ -63,7 +66,10 @@ public final class VoteAnswers implements MembershipListener {
         unsent.add(Map.entry(voteId, answer));
     }
 
-    /** Passes the new answers to the protocol. That waits until the models have returned, so that its failure leaves no entry half applied. */
+    /**
+     * Passes the new answers to the protocol. That waits until the models have returned, so that its failure leaves no
+     * entry half applied.
+     */
     public void flush() {
         while (!unsent.isEmpty() && context.isServing()) {
             Map.Entry<Long, byte[]> answer = unsent.remove();

@@ -15,11 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which members are suspected: those that are silent (see {@link SilenceDetector}), those that the protocol complains about, those that a model
- * ejected and that did not leave by themselves, and those that say that they suspect this member. The last rule makes suspicion symmetric,
- * so that a group in which not every member hears every other ends in one stable view, and not in two coordinators that undo each other's
- * work. A member reports only what it has seen itself: otherwise two members would keep each other's suspicion alive forever. Group's
- * thread.
+ * Decides which members are suspected: those that are silent (see {@link SilenceDetector}), those that the protocol
+ * complains about, those that a model ejected and that did not leave by themselves, and those that say that they
+ * suspect this member. The last rule makes suspicion symmetric, so that a group in which not every member hears every
+ * other ends in one stable view, and not in two coordinators that undo each other's work. A member reports only what it
+ * has seen itself: otherwise two members would keep each other's suspicion alive forever. Group's thread.
  */
 public final class FailureDetector {
 
@@ -97,7 +97,10 @@ public final class FailureDetector {
         peers.markDirty();
     }
 
-    /** A node announces that it will be silent for this long. It is not suspected meanwhile, up to {@code pause.limit.ms}. */
+    /**
+     * A node announces that it will be silent for this long. It is not suspected meanwhile, up to
+     * {@code pause.limit.ms}.
+     */
     public void pauseAnnounced(Peer peer, long askedNanos, long nowNanos) {
         long most = context.settings().timing().pauseLimitNanos();
         silence.announced(peer.id, Math.max(0, Math.min(most, askedNanos)), nowNanos);

@@ -11,9 +11,9 @@ import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel.Offer;
 
 /**
- * Sends the host's own frames, and remembers when each peer was last sent something. Frames that a full link does not take wait
- * in the peer's {@link Outbox}. They are sent before anything else once there is room, and tried again at each tick. Group's
- * thread.
+ * Sends the host's own frames, and remembers when each peer was last sent something. Frames that a full link does not
+ * take wait in the peer's {@link Outbox}. They are sent before anything else once there is room, and tried again at
+ * each tick. Group's thread.
  */
 public final class FrameSender {
 
@@ -55,7 +55,10 @@ public final class FrameSender {
         return passed;
     }
 
-    /** Sends a protocol's frame on its network path, after the few host frames that are waiting: otherwise a busy protocol would starve them. */
+    /**
+     * Sends a protocol's frame on its network path, after the few host frames that are waiting: otherwise a busy
+     * protocol would starve them.
+     */
     public Offer protocol(MemberId to, NetworkPath path, Frame filled, long nowNanos) {
         Peer peer = peers.find(to);
         if (peer == null || peer.path() != path) {

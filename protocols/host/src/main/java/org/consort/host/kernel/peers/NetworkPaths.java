@@ -27,10 +27,11 @@ import org.slf4j.LoggerFactory;
  * from, until all members have moved; and those on which others may look for the group, especially its former members.
  * The member runs on the thread of the first. The channels of the others are used across threads. Group's thread.
  *
- * <p>A migration from one path to another has these steps. The new channel opens and is linked beside the old one. At the commit it becomes
- * the main one. When all members have entered the new epoch, the links with them are closed on the old path. When the old channel has
- * released its last slab, the member moves to the new channel's thread. The old channel stays open: joiners may know no other address, and
- * a node that finds nobody there could found the group a second time.
+ * <p>A migration from one path to another has these steps. The new channel opens and is linked beside the old one. At
+ * the commit it becomes the main one. When all members have entered the new epoch, the links with them are closed on
+ * the old path. When the old channel has released its last slab, the member moves to the new channel's thread. The old
+ * channel stays open: joiners may know no other address, and a node that finds nobody there could found the group a
+ * second time.
  */
 public final class NetworkPaths {
 
@@ -181,8 +182,8 @@ public final class NetworkPaths {
     }
 
     /**
-     * All members have moved: closes the links with them on the paths that were left, and moves this member to the thread of the group's
-     * path.
+     * All members have moved: closes the links with them on the paths that were left, and moves this member to the
+     * thread of the group's path.
      */
     public void leave() {
         for (NetworkPath path : left) {
@@ -199,8 +200,9 @@ public final class NetworkPaths {
     }
 
     /**
-     * Closes paths on which nodes could look for the group without authentication, so that such nodes are denied. A path stays until the
-     * same transport is open at a safe level: where the group does not answer, it could be founded again.
+     * Closes paths on which nodes could look for the group without authentication, so that such nodes are denied. A
+     * path stays until the same transport is open at a safe level: where the group does not answer, it could be founded
+     * again.
      */
     private void dropUnsafe() {
         List.copyOf(open.values()).stream()

@@ -5,9 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The host's own frames to one peer that its link had no room for. Only the newest of each kind is kept: each frame describes the
- * current state, or is repeated. So the outbox is bounded by the number of kinds. A kind keeps its turn when a
- * newer frame replaces an older one: otherwise the kinds that are sent most often would starve the others. Group's thread.
+ * The host's own frames to one peer that its link had no room for. Only the newest of each kind is kept: each frame
+ * describes the current state, or is repeated. So the outbox is bounded by the number of kinds. A kind keeps its turn
+ * when a newer frame replaces an older one: otherwise the kinds that are sent most often would starve the others.
+ * Group's thread.
  */
 public final class Outbox {
 

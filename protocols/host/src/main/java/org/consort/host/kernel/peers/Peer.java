@@ -9,8 +9,8 @@ import org.consort.host.kernel.peers.SilenceDetector.Liveness;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this member knows about another node: its role, its links, and the evidence of its failure. Other packages report events to it, and only
- * {@link Peers} changes its role. Group's thread.
+ * What this member knows about another node: its role, its links, and the evidence of its failure. Other packages
+ * report events to it, and only {@link Peers} changes its role. Group's thread.
  */
 public final class Peer {
 
@@ -213,7 +213,8 @@ public final class Peer {
     }
 
     /**
-     * A probe of the first seed is due. Returns true if a recent frame makes it unnecessary: a link can stay up after a loss of power.
+     * A probe of the first seed is due. Returns true if a recent frame makes it unnecessary: a link can stay up after a
+     * loss of power.
      *
      * @param periods how many probes were due since the last call
      */
@@ -317,7 +318,10 @@ public final class Peer {
         return isInboundUp && !isGone() && !isSuspected();
     }
 
-    /** Whether it still answers at another address than a node of the same name. That node is a copy of its home, and not its next incarnation. */
+    /**
+     * Whether it still answers at another address than a node of the same name. That node is a copy of its home, and
+     * not its next incarnation.
+     */
     public boolean isAliveBeside(Peer other) {
         return isAlive() && !address.equals(other.address);
     }

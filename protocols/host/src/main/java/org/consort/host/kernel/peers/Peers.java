@@ -98,7 +98,8 @@ public final class Peers {
     /**
      * Stays connected to the members of a view, and with those that left it without proof of their death.
      *
-     * @return the names of the members that were in the previous view and did not leave voluntarily, as far as this member knows
+     * @return the names of the members that were in the previous view and did not leave voluntarily, as far as this
+     *     member knows
      */
     public List<String> enter(View view, long nowNanos) {
         List<String> fell = new ArrayList<>();
@@ -197,7 +198,10 @@ public final class Peers {
         return peer;
     }
 
-    /** The members of the view are reached over another network path from now on, whose links are up already. Other nodes keep their paths. */
+    /**
+     * The members of the view are reached over another network path from now on, whose links are up already. Other
+     * nodes keep their paths.
+     */
     public void migrate(NetworkPath to, View view) {
         main = to;
         for (Member member : view.members()) {

@@ -3,10 +3,11 @@ package org.consort.host.kernel.peers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long the other members should wait for this member's answers. It is {@code response.timeout.ms}, unless this node has recently measured
- * longer pauses of its own. Group's thread.
+ * How long the other members should wait for this member's answers. It is {@code response.timeout.ms}, unless this node
+ * has recently measured longer pauses of its own. Group's thread.
  *
- * <p>Only pauses that are likely to recur count. A hang does not: if it raised the timeout, the next hang would stop the group for longer.
+ * <p>Only pauses that are likely to recur count. A hang does not: if it raised the timeout, the next hang would stop
+ * the group for longer.
  */
 public final class ResponseTimeout {
 

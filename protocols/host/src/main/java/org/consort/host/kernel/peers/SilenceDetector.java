@@ -7,11 +7,11 @@ import org.consort.MemberId;
 /**
  * Reports a member that has been silent for too long to the {@link FailureDetector}.
  *
- * <p>Any frame is a sign of life. How long is too long adapts: it is the configured timeout, extended to up to three times
- * its length if the member's signs of life have come in larger gaps. Three kinds of silence don't count: a pause of this
- * node itself, which shows as a late tick; a pause that the member has announced; and an outage of
- * the network, after which another member that fell silent at the same time is heard again. Links return one after the
- * other, so the rest gets a new timeout. A suspicion may be wrong; it ends with the next sign of life.
+ * <p>Any frame is a sign of life. How long is too long adapts: it is the configured timeout, extended to up to three
+ * times its length if the member's signs of life have come in larger gaps. Three kinds of silence don't count: a pause
+ * of this node itself, which shows as a late tick; a pause that the member has announced; and an outage of the network,
+ * after which another member that fell silent at the same time is heard again. Links return one after the other, so the
+ * rest gets a new timeout. A suspicion may be wrong; it ends with the next sign of life.
  */
 public final class SilenceDetector {
 
@@ -190,8 +190,8 @@ public final class SilenceDetector {
     }
 
     /**
-     * Whether another member fell silent together with this one, without announcing it, and has some time
-     * left. It may be heard again in a moment. Without this rule, the protocol could exclude this member just before.
+     * Whether another member fell silent together with this one, without announcing it, and has some time left. It may
+     * be heard again in a moment. Without this rule, the protocol could exclude this member just before.
      */
     private boolean mayBeOutage(Liveness silent, long nowNanos) {
         for (Liveness other : signs.values()) {

@@ -46,8 +46,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What this member knows of its group: how far it has applied the log, the view, the stack and its epoch, and whether
- * the group can continue. Most parts read it. {@link org.consort.host.kernel.membership.Membership} changes it for a member; a
- * node that is not a member yet follows the log with {@link #adopt} and {@code replay}. Group's thread.
+ * the group can continue. Most parts read it. {@link org.consort.host.kernel.membership.Membership} changes it for a
+ * member; a node that is not a member yet follows the log with {@link #adopt} and {@code replay}. Group's thread.
  */
 public final class GroupState implements GroupSnapshot.Source {
     private static final Logger LOG = LoggerFactory.getLogger(GroupState.class);
@@ -158,7 +158,10 @@ public final class GroupState implements GroupSnapshot.Source {
         return GroupSnapshot.take(head(), machines());
     }
 
-    /** Some parts of one model, without the IDs and fragments of messages. Empty if there is no such model, or it has no parts. */
+    /**
+     * Some parts of one model, without the IDs and fragments of messages. Empty if there is no such model, or it has no
+     * parts.
+     */
     public Optional<GroupSnapshot> partialSnapshot(String name, Set<String> parts) {
         return machines().enabled(levels()).stream()
                 .filter(model -> model.name().equals(name))
@@ -174,7 +177,10 @@ public final class GroupState implements GroupSnapshot.Source {
         return new StateCopy(context.isJoining() ? Kind.LOG : kind, isDurable(), view().line(), epoch(), lastIndex());
     }
 
-    /** Copies what the protocol of a group in memory holds beyond the present state, and appends the last applied index to its progress. */
+    /**
+     * Copies what the protocol of a group in memory holds beyond the present state, and appends the last applied index
+     * to its progress.
+     */
     public UndeliveredTail undeliveredTail() {
         // After an exclusion or the end of its epoch, a protocol passes entries that the state does not get.
         if (!context.isServing() || isDurable() || isEpochEnding() || excluded.isPresent()) {
@@ -284,7 +290,10 @@ public final class GroupState implements GroupSnapshot.Source {
         return member.addresses().getOrDefault(mainPath().transport, "");
     }
 
-    /** Names of the nodes that may have the group's state if this one ends: the other members, and those left out that may be alive. */
+    /**
+     * Names of the nodes that may have the group's state if this one ends: the other members, and those left out that
+     * may be alive.
+     */
     public Set<String> otherNames() {
         Set<String> names = new TreeSet<>();
         view().members().forEach(member -> names.add(member.name()));
@@ -313,7 +322,9 @@ public final class GroupState implements GroupSnapshot.Source {
         return applier.view().filter(view -> view.size() == 1).isPresent();
     }
 
-    /** Generates a new line. If the group continues by itself, the line prevails over no other that was forced as often. */
+    /**
+     * Generates a new line. If the group continues by itself, the line prevails over no other that was forced as often.
+     */
     public long newLine(boolean isAutomatic) {
         long drawn = context.environment().timeBasedId();
         return isAutomatic ? View.siblingLine(view().line(), drawn) : View.forcedLine(view().line(), drawn);
@@ -417,7 +428,10 @@ public final class GroupState implements GroupSnapshot.Source {
         return Optional.empty();
     }
 
-    /** Applies a block that was ordered before this node became a member. Returns the reason if this node can't follow from there. */
+    /**
+     * Applies a block that was ordered before this node became a member. Returns the reason if this node can't follow
+     * from there.
+     */
     public Optional<String> replay(Block block) {
         applier.deliver(block, lastIndex() + 1, adoptedEpoch);
         return vote.decided().isEmpty() ? Optional.empty() : followChange().or(this::otherTransport);
@@ -435,8 +449,8 @@ public final class GroupState implements GroupSnapshot.Source {
     }
 
     /**
-     * Why this node can't follow the group from here. It then has to ask again on the transport that the group runs on now, like a new
-     * joiner.
+     * Why this node can't follow the group from here. It then has to ask again on the transport that the group runs on
+     * now, like a new joiner.
      */
     public Optional<String> otherTransport() {
         return isOnGroupTransport()
@@ -497,7 +511,10 @@ public final class GroupState implements GroupSnapshot.Source {
         }
     }
 
-    /** See {@link #fence}. It depends on the time, because a process that was paused handles frames before its next tick. */
+    /**
+     * See {@link #fence}. It depends on the time, because a process that was paused handles frames before its next
+     * tick.
+     */
     public boolean isFenced(long nowNanos) {
         return nowNanos >= fencedFromNanos;
     }

@@ -13,7 +13,10 @@ import org.consort.host.base.network.TransportAddress;
 import org.consort.host.kernel.peers.Peer;
 import org.consort.host.kernel.peers.Peers;
 
-/** The members without which the group continued, and which may still have its state: their end is not known. Group's thread. */
+/**
+ * The members without which the group continued, and which may still have its state: their end is not known. Group's
+ * thread.
+ */
 public final class MissingMembers {
 
     private static final int LIMIT = 64;

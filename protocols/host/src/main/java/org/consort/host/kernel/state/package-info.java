@@ -1,5 +1,6 @@
 /**
- * What a member knows of its group: the position in the log, the view, the stack, and the former members that may still have its state.
+ * What a member knows of its group: the position in the log, the view, the stack, and the former members that may still
+ * have its state.
  *
  * <p>Read {@link org.consort.host.kernel.state.GroupState} first.
  */

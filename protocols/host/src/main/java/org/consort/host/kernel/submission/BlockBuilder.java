@@ -10,8 +10,8 @@ import org.consort.spi.protocol.Block;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packs the waiting submissions of one level into the blocks that will contain them. Guarded by the lock of the {@link
- * SubmissionQueue}.
+ * Packs the waiting submissions of one level into the blocks that will contain them. Guarded by the lock of the
+ * {@link SubmissionQueue}.
  */
 final class BlockBuilder {
 
@@ -160,7 +160,10 @@ final class BlockBuilder {
         return handedSeq >= lastToTake;
     }
 
-    /** All submissions up to this sequence number are delivered: whoever still holds their slabs has to limit that memory. */
+    /**
+     * All submissions up to this sequence number are delivered: whoever still holds their slabs has to limit that
+     * memory.
+     */
     void delivered(long upTo) {
         while (!lent.isEmpty() && lent.getFirst().lastSeq <= upTo) {
             lent.removeFirst().loan.settle();

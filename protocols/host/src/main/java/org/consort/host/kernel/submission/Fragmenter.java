@@ -5,7 +5,10 @@ import org.consort.host.base.wire.Entries;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 
-/** Cuts a message into fragments. Heartbeats and small writes wait behind a block at each hop, so on a slow link, even messages that would fit into one are cut. */
+/**
+ * Cuts a message into fragments. Heartbeats and small writes wait behind a block at each hop, so on a slow link, even
+ * messages that would fit into one are cut.
+ */
 final class Fragmenter {
 
     /** A payload above this gets slabs of its own, and always travels in fragments. */
@@ -31,7 +34,9 @@ final class Fragmenter {
         return (payload.remaining() + partBytes - 1) / partBytes;
     }
 
-    /** Copies the payload into slabs of one fragment each; everything but the sequence numbers is in place afterwards. */
+    /**
+     * Copies the payload into slabs of one fragment each; everything but the sequence numbers is in place afterwards.
+     */
     static Slab[] cut(int target, ByteBuffer payload, int partBytes) {
         Slab[] slabs = new Slab[count(payload, partBytes)];
         for (int i = 0; i < slabs.length; i++) {

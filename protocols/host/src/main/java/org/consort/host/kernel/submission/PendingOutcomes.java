@@ -4,8 +4,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The futures of submissions that have no outcome yet, in an array by sequence number: no node and no lookup per message.
- * Guarded by the lock of the {@link SubmissionQueue}.
+ * The futures of submissions that have no outcome yet, in an array by sequence number: no node and no lookup per
+ * message. Guarded by the lock of the {@link SubmissionQueue}.
  */
 final class PendingOutcomes {
 

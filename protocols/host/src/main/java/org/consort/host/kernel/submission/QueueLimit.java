@@ -3,9 +3,10 @@ package org.consort.host.kernel.submission;
 import java.util.function.LongSupplier;
 
 /**
- * Bounds the waiting messages of one level by time. A burst is accepted, but a queue that stands for a whole interval shows that submitters are
- * faster than the group, as in CoDel (Nichols and Jacobson 2012). From then on, messages may fill it only with what the group takes in 20 ms, so the
- * writes of the models wait only briefly. Guarded by the lock of the {@link SubmissionQueue}.
+ * Bounds the waiting messages of one level by time. A burst is accepted, but a queue that stands for a whole interval
+ * shows that submitters are faster than the group, as in CoDel (Nichols and Jacobson 2012). From then on, messages may
+ * fill it only with what the group takes in 20 ms, so the writes of the models wait only briefly. Guarded by the lock
+ * of the {@link SubmissionQueue}.
  */
 final class QueueLimit {
 
@@ -16,7 +17,10 @@ final class QueueLimit {
     /** A queue that is shorter than this does no harm, so nobody is refused because of it. */
     private static final long HARMLESS_NANOS = 50 * MILLI;
 
-    /** A sender that keeps less than this outstanding limits itself. It is not refused because the group has a slow moment. */
+    /**
+     * A sender that keeps less than this outstanding limits itself. It is not refused because the group has a slow
+     * moment.
+     */
     private static final long HARMLESS_BYTES = 512 << 10;
 
     /** The limit ends when the queue is empty, and nobody has been refused for so long. */
@@ -40,7 +44,8 @@ final class QueueLimit {
     private boolean hasRefused;
 
     /**
-     * Whether a message has to be refused. It is not if no other message waits, so the models can't starve the messages.
+     * Whether a message has to be refused. It is not if no other message waits, so the models can't starve the
+     * messages.
      *
      * @param burstBytes how much may wait while nothing is known about the rate
      */

@@ -9,7 +9,8 @@ import org.consort.spi.protocol.Block;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lends slabs of one size, and limits how many are lent and not settled. A slab comes back when its last holder releases it. Thread-safe.
+ * Lends slabs of one size, and limits how many are lent and not settled. A slab comes back when its last holder
+ * releases it. Thread-safe.
  */
 public final class SlabPool {
 
@@ -65,7 +66,10 @@ public final class SlabPool {
             this.slab = Slab.of(memory, this::recycle);
         }
 
-        /** The slab no longer counts towards the limit, even if somebody still holds it: its holders have to limit what they keep. */
+        /**
+         * The slab no longer counts towards the limit, even if somebody still holds it: its holders have to limit what
+         * they keep.
+         */
         void settle() {
             lock.lock();
             try {

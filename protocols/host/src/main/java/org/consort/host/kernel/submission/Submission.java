@@ -6,7 +6,10 @@ import org.consort.Receipt;
 import org.consort.host.base.wire.Entries;
 import org.consort.spi.CallbackFuture;
 
-/** The future of one submission. There are two kinds, so that neither users nor models need a second future for each message. */
+/**
+ * The future of one submission. There are two kinds, so that neither users nor models need a second future for each
+ * message.
+ */
 public abstract class Submission<T> extends CallbackFuture<T> {
 
     private Submission(Runnable beforeWaiting) {

@@ -5,8 +5,9 @@ import org.consort.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how many bytes per second this member submits to the log, while a sponsor asks for that. Submissions leave in small blocks at short
- * intervals, so the group slows down but does not pause. A request expires unless the sponsor repeats it. Group's thread.
+ * Limits how many bytes per second this member submits to the log, while a sponsor asks for that. Submissions leave in
+ * small blocks at short intervals, so the group slows down but does not pause. A request expires unless the sponsor
+ * repeats it. Group's thread.
  */
 public final class SubmissionPacer {
     /** A rate that limits nothing. */
@@ -36,7 +37,10 @@ public final class SubmissionPacer {
         this.leaseNanos = leaseNanos;
     }
 
-    /** A sponsor asks for a positive rate, or for none with {@link Long#MAX_VALUE}. The lowest request of all sponsors applies. */
+    /**
+     * A sponsor asks for a positive rate, or for none with {@link Long#MAX_VALUE}. The lowest request of all sponsors
+     * applies.
+     */
     public void limit(MemberId from, long toBytesPerSecond, long nowNanos) {
         if (nowNanos >= untilNanos) {
             sinceNanos = nowNanos;

@@ -18,8 +18,8 @@ import org.consort.spi.protocol.Block;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes submissions from any thread, bounded in bytes and {@linkplain QueueLimit by time}, and hands them to the group's thread as blocks: everything that
- * waits when that thread next runs goes out together.
+ * Takes submissions from any thread, bounded in bytes and {@linkplain QueueLimit by time}, and hands them to the
+ * group's thread as blocks: everything that waits when that thread next runs goes out together.
  *
  * <p>A submission is copied only once, directly to the memory that it is sent from. This happens under one short lock,
  * under which it also gets its sequence number. Each level has its own sequence numbers, so that a submission that is
@@ -27,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SubmissionQueue {
 
-    /** Models rely on entries of this size, whatever the memory budget is. The largest state change of a service fits. */
+    /**
+     * Models rely on entries of this size, whatever the memory budget is. The largest state change of a service fits.
+     */
     private static final long MODEL_ENTRY_BYTES = 22 << 20;
 
     private static final int BURST_BLOCKS = 128;
@@ -78,8 +80,8 @@ public final class SubmissionQueue {
     }
 
     /**
-     * Reports how long submissions wait until they are delivered: for each block, the one that waited longest. Must be called before anything is
-     * submitted.
+     * Reports how long submissions wait until they are delivered: for each block, the one that waited longest. Must be
+     * called before anything is submitted.
      *
      * @param clock nanoseconds, on any thread
      * @param delivered gets each duration, on the group's thread

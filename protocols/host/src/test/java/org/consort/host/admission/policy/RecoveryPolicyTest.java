@@ -65,7 +65,9 @@ class RecoveryPolicyTest {
         return node.isEmpty() ? "a" : node;
     }
 
-    /** Node b decides, and a has answered. The columns: b's copy, a's copy, what is unheard, the force, and the action. */
+    /**
+     * Node b decides, and a has answered. The columns: b's copy, a's copy, what is unheard, the force, and the action.
+     */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         FOUNDER               | NONE                       |                 |                  | FOUND

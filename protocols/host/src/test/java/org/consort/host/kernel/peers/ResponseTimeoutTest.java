@@ -15,7 +15,9 @@ class ResponseTimeoutTest {
     private long collection;
     private long processor;
 
-    /** A tick that is late by so much. Meanwhile the process has collected garbage, and used the processor, for so long. */
+    /**
+     * A tick that is late by so much. Meanwhile the process has collected garbage, and used the processor, for so long.
+     */
     private boolean tick(long lateMillis, long collectionMillis, long processorMillis) {
         now += (100 + lateMillis) * MILLI;
         collection += collectionMillis * MILLI;
