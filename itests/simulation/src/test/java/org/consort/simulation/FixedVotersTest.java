@@ -20,6 +20,7 @@ import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.Trace;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Any majority of a durable group's voters serves, and no minority does. Only an operator changes the voters. */
@@ -83,6 +84,22 @@ class FixedVotersTest {
                 .then(new Fault.Split(Set.of("c"), 1_200))
                 .kill("b")
                 .serves("c")
+                .run();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, d, c", "2, c, d"})
+    void a_voter_returns_beside_a_learner_that_it_reaches_only_one_way(long seed, String from, String to) {
+        new DurableScenario(seed, 3)
+                .start("d")
+                .hasVoters("d", "a b c")
+                .kill("c")
+                .then(new Fault.Cut(from, to, 12_000))
+                .start("c")
+                .pause(3_000)
+                .serves("c")
+                .kill("b")
+                .serves("a")
                 .run();
     }
 
