@@ -145,7 +145,7 @@ record ElectionService(Store store, LeaseService leases, Executor readers) {
                 }
             });
         });
-        call.await(
+        call.awaitWrite(
                 enqueued.thenApply(key -> leaderKey(request, key)),
                 candidate -> awaitTurn(waiter, candidate, header -> {
                     hasWon.set(true);

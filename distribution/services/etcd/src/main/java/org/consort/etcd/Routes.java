@@ -207,7 +207,7 @@ final class Routes {
 
     private void addKv(KvService kv) {
         single("etcdserverpb.KV/Range kv/range", RangeRequest.getDefaultInstance(), kv::range);
-        unary("etcdserverpb.KV/Put kv/put", PutRequest.getDefaultInstance(), kv::put);
+        write("etcdserverpb.KV/Put kv/put", PutRequest.getDefaultInstance(), kv::put);
         single("etcdserverpb.KV/DeleteRange kv/deleterange", DeleteRangeRequest.getDefaultInstance(), kv::delete);
         single("etcdserverpb.KV/Txn kv/txn", TxnRequest.getDefaultInstance(), kv::txn);
         unary("etcdserverpb.KV/Compact kv/compaction", RevisionRequest.getDefaultInstance(), kv::compact);
@@ -234,7 +234,7 @@ final class Routes {
                 acquire,
                 false,
                 call -> request -> elections.campaign(call, request));
-        unary(
+        write(
                 "v3electionpb.Election/Proclaim election/proclaim",
                 ProclaimRequest.getDefaultInstance(),
                 elections::proclaim);
@@ -336,11 +336,22 @@ final class Routes {
         single(names, prototype, (call, request) -> {
             CompletableFuture<? extends Message> result = method.apply(call.credentials(), request);
             call.whenEnded(() -> result.cancel(false));
-            call.await(result, response -> {
-                call.send(response);
-                call.close(Status.OK);
-            });
+            call.await(result, response -> finish(call, response));
         });
+    }
+
+    /** Like {@link #unary}, for a request with a value. It stays in memory until the group has answered. */
+    private <Q extends Message> void write(String names, Q prototype, Unary<Q> method) {
+        single(
+                names,
+                prototype,
+                (call, request) ->
+                        call.awaitWrite(method.apply(call.credentials(), request), response -> finish(call, response)));
+    }
+
+    private static void finish(Call call, Message response) {
+        call.send(response);
+        call.close(Status.OK);
     }
 
     /** Adds a method that has one request, and ends its call itself. */

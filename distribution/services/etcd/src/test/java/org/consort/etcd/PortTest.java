@@ -44,7 +44,6 @@ import org.consort.etcd.proto.PutResponse;
 import org.consort.etcd.proto.RangeResponse;
 import org.consort.etcd.proto.RequestOp;
 import org.consort.etcd.proto.TxnRequest;
-import org.consort.etcd.proto.TxnResponse;
 import org.consort.etcd.proto.UserAddOptions;
 import org.consort.etcd.proto.UserAddRequest;
 import org.consort.etcd.proto.UserGrantRoleRequest;
@@ -190,8 +189,9 @@ class PortTest extends ThreeServers {
         }
     }
 
-    @Test
-    void a_cancelled_transaction_counts_towards_the_memory_limit_until_it_is_answered() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_cancelled_write_counts_towards_the_memory_limit_until_it_is_answered(boolean isPut) throws Exception {
         CompletableFuture<Void> unblocked = new CompletableFuture<>();
         try (TestClient slow = new TestClient(start(consort.group("a"), Map.of("buffers.limit.mb", "4")));
                 TestClient other = new TestClient(start(consort.group("b"), Map.of()))) {
@@ -212,8 +212,10 @@ class PortTest extends ThreeServers {
                     .addSuccess(RequestOp.newBuilder().setRequestPut(TestClient.putOf("k", "x".repeat(130_000))));
 
             for (int i = 0; i < 32; i++) {
-                var call = slow.open("etcdserverpb.KV/Txn", TxnResponse.getDefaultInstance())
-                        .send(large)
+                var call = slow.open(
+                                isPut ? "etcdserverpb.KV/Put" : "etcdserverpb.KV/Txn",
+                                EmptyRequest.getDefaultInstance())
+                        .send(isPut ? large.getSuccess(0).getRequestPut().toBuilder() : large)
                         .halfClose();
                 assertEquals(1, changes.next().getEventsCount());
                 call.cancel();
