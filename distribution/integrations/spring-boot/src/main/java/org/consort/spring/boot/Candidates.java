@@ -4,9 +4,11 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -58,6 +60,9 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
     /** Whether this thread calls the listeners of a {@link LeadershipEvent}, for which the election waits. */
     private final ThreadLocal<Boolean> isAnnouncing = ThreadLocal.withInitial(() -> false);
 
+    /** The {@link Leader} methods that were found at the start; null until then. */
+    private volatile @Nullable Set<Method> tasks;
+
     private volatile boolean isRunning;
 
     Candidates(ConfigurableApplicationContext context, Duration timeout) {
@@ -92,28 +97,29 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
     /** Looks at the types of the beans, so that lazy ones take part too. */
     @Override
     public void afterSingletonsInstantiated() {
+        Set<Method> found = new HashSet<>();
         for (String bean : context.getBeanNamesForType(Object.class)) {
             Class<?> type = AutoProxyUtils.determineTargetClass(context.getBeanFactory(), bean);
             if (type != null && !ScopedProxyUtils.isScopedTarget(bean)) {
                 annotatedMethods(type, IfLeader.class).values().forEach(election -> candidate(election.value()));
-                annotatedMethods(type, Leader.class)
-                        .forEach((method, election) ->
-                                candidate(election.value()).setTask(context.getBean(bean), method));
+                annotatedMethods(type, Leader.class).forEach((method, election) -> {
+                    candidate(election.value()).setTask(context.getBean(bean), method);
+                    found.add(method);
+                });
             }
         }
+        tasks = found;
     }
 
     /**
      * Refuses a bean whose {@link Leader} method was hidden behind its declared type at the start, and so would never
      * run.
      */
-    void checkKnown(Class<?> type) {
-        annotatedMethods(type, Leader.class).forEach((method, election) -> {
-            Candidate candidate = candidates.get(resolve(election.value()));
-            if (isRunning && (candidate == null || candidate.task == null)) {
-                throw unknown(resolve(election.value()), method);
-            }
-        });
+    void checkKnown(Method method, Leader election) {
+        Set<Method> known = tasks;
+        if (known != null && !known.contains(method)) {
+            throw unknown(resolve(election.value()), method);
+        }
     }
 
     private static IllegalStateException unknown(String election, Method method) {

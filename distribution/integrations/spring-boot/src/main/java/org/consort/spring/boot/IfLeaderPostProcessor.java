@@ -2,8 +2,10 @@ package org.consort.spring.boot;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
@@ -11,6 +13,7 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Puts a proxy before beans with {@link IfLeader} methods, whether or not the application has enabled AOP. */
@@ -19,6 +22,7 @@ final class IfLeaderPostProcessor extends AbstractBeanFactoryAwareAdvisingPostPr
     private static final long serialVersionUID = 1L;
 
     private final transient SingletonSupplier<Candidates> candidates;
+    private final transient Map<Class<?>, Map<Method, Leader>> leaderMethods = new ConcurrentHashMap<>();
 
     IfLeaderPostProcessor(ObjectProvider<Candidates> provider) {
         candidates = SingletonSupplier.of(provider::getObject);
@@ -35,9 +39,9 @@ final class IfLeaderPostProcessor extends AbstractBeanFactoryAwareAdvisingPostPr
 
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
-        if (!Candidates.annotatedMethods(bean.getClass(), Leader.class).isEmpty()) {
-            candidates.obtain().checkKnown(bean.getClass());
-        }
+        leaderMethods
+                .computeIfAbsent(ClassUtils.getUserClass(bean), type -> Candidates.annotatedMethods(type, Leader.class))
+                .forEach((method, election) -> candidates.obtain().checkKnown(method, election));
         return bean;
     }
 
