@@ -29,7 +29,8 @@ public interface MemoryBudget {
 
     /**
      * How large this model's state may become: what other models and groups leave of {@link MemoryShare#STATE}, at the
-     * member with the least room.
+     * member with the least room. A model's setting {@code limit.bytes} is meant to replace this limit: if it is set,
+     * the state takes nothing from the other models' share.
      */
     default long stateLimitBytes() {
         return MemoryShare.STATE.of(heapBytes());

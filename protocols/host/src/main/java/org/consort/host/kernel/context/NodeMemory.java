@@ -65,10 +65,12 @@ public final class NodeMemory {
 
     private void divide() {
         long free = MemoryShare.STATE.of(heapBytes);
+        long unused = free;
         for (GroupMemory group : groups) {
             free -= group.stateBytes();
+            unused -= group.usedBytes();
         }
-        snapshotLimitBytes = Math.max(0, free) + MemoryShare.SNAPSHOTS.of(heapBytes);
+        snapshotLimitBytes = Math.max(0, unused) + MemoryShare.SNAPSHOTS.of(heapBytes);
         for (GroupMemory group : groups) {
             group.assign(new Capacity(heapBytes / groups.size(), Math.max(0, free + group.stateBytes())));
         }
@@ -220,7 +222,7 @@ public final class NodeMemory {
         private long stateBytes() {
             long sum = 0;
             for (ModelMemory model : models.values()) {
-                sum += model.hasOwnLimit ? 0 : model.usedBytes;
+                sum += model.countedBytes();
             }
             return sum;
         }
@@ -240,7 +242,7 @@ public final class NodeMemory {
                     MIN_MESSAGE_BYTES, MemoryShare.INCOMING.of(least.groupBytes()) / Math.max(2, members.size()));
             long free = least.stateBytes() - stateBytes();
             for (ModelMemory model : models.values()) {
-                model.limitBytes = Math.max(0, free + model.usedBytes);
+                model.limitBytes = Math.max(0, free + model.countedBytes());
             }
         }
     }
@@ -253,6 +255,10 @@ public final class NodeMemory {
 
         ModelMemory(GroupMemory group) {
             this.group = group;
+        }
+
+        long countedBytes() {
+            return hasOwnLimit ? 0 : usedBytes;
         }
 
         @Override
