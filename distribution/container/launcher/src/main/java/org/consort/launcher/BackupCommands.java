@@ -128,6 +128,10 @@ public final class BackupCommands {
             forceName(log);
             out.println("restored " + describe(saved) + " to " + log);
             out.println("This node must be the first seed. Start it, and start the other nodes without their logs.");
+            if ("durable".equals(saved.head().stack().settings().get("storage"))) {
+                out.println(
+                        "The group was durable. In a new home, set 'protocol = quorum' and 'quorum.storage = durable' first, or it runs in memory.");
+            }
         }
     }
 
