@@ -126,11 +126,12 @@
     <consort.scale>0.02</consort.scale>
     <spotless.check.skip>true</spotless.check.skip>
     <consort.fresh>false</consort.fresh>
-    <!-- Two JVMs share the classes of a module. Most of them end before the optimizing compiler has paid for itself. -->
-    <forkCount>2</forkCount>
+    <!-- The number of test JVMs in the few modules that all others wait for. -->
+    <critical.forks>2</critical.forks>
+    <!-- Most modules' tests end before the optimizing compiler has paid for itself. -->
     <test.tuning>-XX:TieredStopAtLevel=1 -XX:+UseParallelGC</test.tuning>
-    <!-- On two cores, CompletableFuture would not use the common pool at all. -->
-    <test.flags>${jvm.flags} ${test.tuning} -Djava.util.concurrent.ForkJoinPool.common.parallelism=8</test.flags>
+    <!-- Only Linux knows the option for huge pages. On two cores, CompletableFuture would not use the common pool at all. -->
+    <test.flags>${jvm.flags} ${test.tuning} -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Djava.util.concurrent.ForkJoinPool.common.parallelism=8</test.flags>
   </properties>
 
   <dependencyManagement>
@@ -816,7 +817,7 @@ Consort-Holds: node
         <consort.scale>0.25</consort.scale>
         <spotless.check.skip>false</spotless.check.skip>
         <consort.fresh>true</consort.fresh>
-        <forkCount>1</forkCount>
+        <critical.forks>1</critical.forks>
         <test.tuning/>
         <archives.skip>false</archives.skip>
         <bnd.baseline.skip>false</bnd.baseline.skip>
@@ -943,7 +944,7 @@ Consort-Holds: node
         <excludedGroups>outside</excludedGroups>
         <consort.scale>1</consort.scale>
         <consort.fresh>true</consort.fresh>
-        <forkCount>1</forkCount>
+        <critical.forks>1</critical.forks>
         <test.tuning/>
       </properties>
     </profile>

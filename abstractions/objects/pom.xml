@@ -14,7 +14,7 @@
 
   <properties>
     <vertx.version>5.1.2</vertx.version>
-    <!-- Also in the full tier: these tests mostly wait for timeouts. -->
+    <!-- These tests mostly wait for timeouts. -->
     <forkCount>2</forkCount>
   </properties>
 

@@ -17,6 +17,8 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <consort.target>target</consort.target>
+    <forkCount>${critical.forks}</forkCount>
+    <consort.prepare>false</consort.prepare>
     <!-- In both tiers: each framework in the test's JVM has classes of its own, and lives for a few seconds. -->
     <test.tuning>-XX:TieredStopAtLevel=1</test.tuning>
   </properties>
@@ -279,6 +281,7 @@
             <consort.maven.home>${maven.home}</consort.maven.home>
             <consort.maven.repository>${settings.localRepository}</consort.maven.repository>
             <consort.osgi>${project.basedir}/../../distribution/container/osgi/${consort.target}/consort-osgi</consort.osgi>
+            <consort.prepare>${consort.prepare}</consort.prepare>
             <consort.version>${project.version}</consort.version>
             <consort.distribution>${project.basedir}/../../distribution/${consort.target}/consort-${project.version}</consort.distribution>
           </systemPropertyVariables>
@@ -288,6 +291,13 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>full</id>
+      <properties>
+        <!-- The class archive pays for itself after a few containers. -->
+        <consort.prepare>true</consort.prepare>
+      </properties>
+    </profile>
     <profile>
       <!-- For '.ci/outside features', together with -Dquick: runs only the tests with the tag 'outside'. -->
       <id>features</id>

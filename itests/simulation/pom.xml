@@ -19,14 +19,12 @@
     <!-- These tests run classes of other modules, which measure their own coverage. -->
     <jacoco.skip>true</jacoco.skip>
     <!-- In both tiers, one JVM uses all cores, and runs long enough for the optimizing compiler. -->
-    <forkCount>1</forkCount>
     <test.tuning/>
     <!--
       Pauses do not matter in virtual time, and this collector takes about 15 % less CPU than G1. Each test takes other paths, so the JIT
-      compiler keeps recompiling; that is cheaper if it inlines less. Only Linux knows the option for huge pages.
+      compiler keeps recompiling; that is cheaper if it inlines less.
     -->
-    <argLine>-XX:+UseParallelGC -Xmn512m -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000
-      -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
+    <argLine>-XX:+UseParallelGC -Xmn512m -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000</argLine>
   </properties>
 
   <dependencies>

@@ -12,6 +12,10 @@
   <name>Consort :: Host</name>
   <description>Group runtime: membership, state transfer, failure detection and storage</description>
 
+  <properties>
+    <forkCount>${critical.forks}</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.consort</groupId>

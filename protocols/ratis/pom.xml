@@ -14,7 +14,6 @@
 
   <properties>
     <!-- In both tiers, one JVM runs several tests at once, and ends before the optimizing compiler has paid for itself. -->
-    <forkCount>1</forkCount>
     <test.tuning>-XX:TieredStopAtLevel=1</test.tuning>
   </properties>
 

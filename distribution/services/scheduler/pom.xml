@@ -12,6 +12,10 @@
   <name>Consort :: Job scheduler</name>
   <description>Highly available job scheduler</description>
 
+  <properties>
+    <forkCount>${critical.forks}</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.consort</groupId>

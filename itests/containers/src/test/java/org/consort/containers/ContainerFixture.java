@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -12,6 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
  * {@link #containers}.
  */
 abstract class ContainerFixture {
+
+    private static boolean isArchived;
 
     @TempDir
     Path folder;
@@ -21,6 +24,14 @@ abstract class ContainerFixture {
 
     /** The containers in this JVM. */
     final List<EmbeddedContainer> containers = new ArrayList<>();
+
+    @BeforeAll
+    static void archiveClasses() throws Exception {
+        if (Boolean.getBoolean("consort.prepare") && !isArchived) {
+            ConsortScript.run("prepare").expect(0);
+            isArchived = true;
+        }
+    }
 
     /** Creates the home of a group's only member. */
     TestHome singleHome() throws IOException {
