@@ -59,12 +59,13 @@ public final class DistributedLock implements Lock {
     /** Acquires the lock. Waits for as long as it takes, even while the group is blocked. */
     @Override
     public void lock() {
-        acquire(Deadline.uninterruptible(Long.MAX_VALUE)).orElseThrow();
+        var unused = acquire(Deadline.uninterruptible(Long.MAX_VALUE)).orElseThrow();
     }
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
-        Deadline.orInterrupted(acquire(Deadline.interruptible(Long.MAX_VALUE))).orElseThrow();
+        var unused = Deadline.orInterrupted(acquire(Deadline.interruptible(Long.MAX_VALUE)))
+                .orElseThrow();
     }
 
     /**

@@ -99,7 +99,7 @@ class ConsoleTest extends ContainerFixture {
                     .forEach(CompletableFuture::join);
         }
         HOSTILE.forEach(name -> lock.apply("!" + name).join());
-        lock.apply("invoice-9999");
+        var unused = lock.apply("invoice-9999");
     }
 
     private static void browseLocks(Browser browser) throws Exception {

@@ -62,7 +62,8 @@ final class MemoryClient {
             begin(memory);
         }
         if (memory.regions().size() < 2) {
-            List.of(memory.create(ONE, SIZE), memory.create(TWO, SIZE / 2));
+            memory.create(ONE, SIZE);
+            memory.create(TWO, SIZE / 2);
             return;
         }
         try {

@@ -177,15 +177,14 @@ class OutageTest {
                 byte[] now =
                         ByteBuffer.allocate(Long.BYTES).putLong(nowMillis()).array();
                 Key key = Key.of(process.name() + nowMillis());
-                List.of(
-                        database.create("t"),
-                        database.submit(Transaction.builder()
-                                .put("t", key, now, Duration.ofMillis(LIFE_MILLIS))
-                                .build()),
-                        memory.create(key.toString(), 8),
-                        notebook.add(key.toString()),
-                        control.submit(Change.of("any", "")),
-                        process.group().submit(ByteBuffer.wrap(now)));
+                database.create("t");
+                database.submit(Transaction.builder()
+                        .put("t", key, now, Duration.ofMillis(LIFE_MILLIS))
+                        .build());
+                memory.create(key.toString(), 8);
+                notebook.add(key.toString());
+                control.submit(Change.of("any", ""));
+                process.group().submit(ByteBuffer.wrap(now));
             }
         }
 

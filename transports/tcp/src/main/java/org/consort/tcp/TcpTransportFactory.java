@@ -17,7 +17,7 @@ public final class TcpTransportFactory implements TransportFactory {
 
     @Override
     public void validate(Settings settings) {
-        TcpSettings.read(settings).tls().map(Tls::new);
+        TcpSettings.read(settings).tls().ifPresent(Tls::new);
     }
 
     @Override

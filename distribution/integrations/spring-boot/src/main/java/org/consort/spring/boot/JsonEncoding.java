@@ -71,7 +71,7 @@ final class JsonEncoding implements ValueEncoding {
     @Override
     public void check(Type type) {
         try {
-            mapper.get();
+            var unused = mapper.get();
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("type " + type.getTypeName() + " needs Jackson, but " + e.getMessage()
                     + ": add spring-boot-starter-json, use a record, or pass a Codec");
