@@ -28,11 +28,12 @@ class KernelTest {
     private Path classes;
 
     @Test
-    void the_kernel_has_at_most_12500_lines() {
+    void the_kernel_has_at_most_11000_lines_without_its_javadoc() {
         long lines = sources("kernel")
-                .mapToLong(file -> Repository.text(file).lines().count())
-                .sum();
-        assertTrue(lines > 0 && lines <= 12_500, lines + " lines");
+                .flatMap(file -> Repository.text(file).lines())
+                .filter(line -> !line.matches(" */?\\*.*"))
+                .count();
+        assertTrue(lines > 0 && lines <= 11_000, lines + " lines");
     }
 
     @Test
