@@ -1,6 +1,7 @@
 package org.consort.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -87,6 +88,29 @@ class ModelFailureTest {
         restoreFrom("b");
 
         assertEquals(List.of("before"), cluster.history("c").entries);
+    }
+
+    @Test
+    void a_model_that_hangs_does_not_cost_the_others_their_state() throws IOException {
+        cluster.extraModels = List.of(AddedModelTest.LATE);
+        cluster.startAll("a");
+        cluster.submit("a", "before");
+        HistoryModel hanging = ((HistoryModel.NodeModel) cluster.group("a").get(Object.class)).now();
+        String thread = "a/consort-orders-rescue-" + AddedModelTest.LATE.name();
+        cluster.network.hold(thread);
+
+        hanging.add("boom");
+        cluster.network.run(61_000);
+
+        assertTrue(rescuedAt("a").contains("before"));
+        assertFalse(rescuedAt("a").contains("boom"));
+
+        cluster.network.release(thread);
+        cluster.nodes.get("a").close();
+
+        Path second = Path.of(backupsOf("a").get(0).toString().replace(".backup", ".2.backup"));
+        String complete = Files.readString(second, StandardCharsets.ISO_8859_1);
+        assertTrue(complete.contains("before") && complete.contains("boom"));
     }
 
     @Test

@@ -13,12 +13,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consort.host.admission.retained.LocalSnapshot;
 import org.consort.host.base.runtime.DataDirectory;
 import org.consort.host.base.runtime.Disk;
+import org.consort.host.base.runtime.Environment;
+import org.consort.host.base.runtime.Environment.TaskExecutor;
 import org.consort.host.base.runtime.JvmDisk;
 import org.consort.host.base.runtime.Spool;
 import org.consort.host.kernel.context.GroupContext;
@@ -39,6 +42,9 @@ import org.slf4j.LoggerFactory;
 public final class StateRescue {
     private static final Logger LOG = LoggerFactory.getLogger(StateRescue.class);
     private static final long RETRY_NANOS = 2_000_000_000L;
+
+    /** How long the models of a failed member wait for each other. */
+    private static final long PATIENCE_NANOS = 60_000_000_000L;
 
     private final GroupContext groupContext;
     private final String group;
@@ -100,17 +106,17 @@ public final class StateRescue {
                 .toList();
         groupContext.status().rescueFiles(files);
         if (!files.isEmpty() && !isListDue.getAndSet(true)) {
-            later(() -> {
+            later(RETRY_NANOS, () -> {
                 isListDue.set(false);
                 list();
             });
         }
     }
 
-    private void later(Runnable task) {
+    private void later(long delayNanos, Runnable task) {
         groupContext
                 .environment()
-                .after(RETRY_NANOS, () -> groupContext.executors().transfer().offer(task));
+                .after(delayNanos, () -> groupContext.executors().transfer().offer(task));
     }
 
     /**
@@ -148,7 +154,7 @@ public final class StateRescue {
                     .status()
                     .rescueFails(Optional.of("this node holds state that the group may lack, and can't save it: "
                             + e.getMessage() + ". Free some space, and don't stop the node"));
-            later(() -> {
+            later(RETRY_NANOS, () -> {
                 if (pending.contains(copy)) {
                     writeRetained(copy);
                 }
@@ -174,7 +180,7 @@ public final class StateRescue {
                 last.tables(),
                 last.partials());
         Map<String, Snapshot> snapshots = new TreeMap<>();
-        Map<String, Throwable> omitted = new TreeMap<>();
+        Map<String, Throwable> omitted = new ConcurrentSkipListMap<>();
         for (StateMachineLookup.Model model : state.machines().enabled(state.levels())) {
             try {
                 snapshots.put(model.name(), model.machine().snapshot());
@@ -182,29 +188,73 @@ public final class StateRescue {
                 omitted.put(model.name(), e);
             }
         }
-        written = CompletableFuture.runAsync(
-                () -> writeFailed(head, snapshots, omitted),
-                groupContext.executors().transfer());
+        LOG.info("group={} is saving the state of the failed member", group);
+        Map<String, CompletableFuture<Spool>> spools = new TreeMap<>();
+        snapshots.forEach((name, snapshot) -> spools.put(name, spool(name, snapshot, omitted)));
+        later(PATIENCE_NANOS, () -> writeFinished(head, spools, omitted));
+        written = CompletableFuture.allOf(spools.values().toArray(CompletableFuture<?>[]::new))
+                .thenRunAsync(
+                        () -> writeFailed(head, finished(spools), omitted),
+                        groupContext.executors().transfer());
+    }
+
+    /** Each model has its own thread, because the one that has thrown may hang, for example on a lock that it holds. */
+    private CompletableFuture<Spool> spool(String name, Snapshot snapshot, Map<String, Throwable> omitted) {
+        Environment environment = groupContext.environment();
+        Spool spool = new Spool(
+                environment.dataDirectory().unrestricted(),
+                Spool.MEMORY_LIMIT_BYTES,
+                MemoryShare.STATE.of(environment.heapBytes()));
+        try (TaskExecutor thread = environment.executor(group, "rescue-" + name)) {
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        try (snapshot) {
+                            snapshot.writeTo(spool.output());
+                        } catch (IOException | RuntimeException | Error e) {
+                            spool.discard();
+                            omitted.put(name, e);
+                        }
+                        return spool;
+                    },
+                    thread);
+        }
+    }
+
+    private static Map<String, Spool> finished(Map<String, CompletableFuture<Spool>> spools) {
+        Map<String, Spool> finished = new TreeMap<>();
+        spools.forEach((name, spool) -> {
+            if (spool.isDone()) {
+                finished.put(name, spool.join());
+            }
+        });
+        return finished;
+    }
+
+    /** Saves the models that are ready. If the others are only slow, a second file follows with all of them. */
+    private void writeFinished(
+            GroupSnapshot.Head head, Map<String, CompletableFuture<Spool>> spools, Map<String, Throwable> omitted) {
+        Map<String, Spool> ready = finished(spools);
+        if (ready.size() == spools.size()) {
+            return;
+        }
+        ready.keySet().removeAll(omitted.keySet());
+        try {
+            LOG.warn(
+                    "CONSORT-H424 group={} a part of the failed member's state is saved in {}. It lacks the models {}, which have failed or are still writing their state",
+                    group,
+                    write(head, ready),
+                    spools.keySet().stream()
+                            .filter(name -> !ready.containsKey(name))
+                            .toList());
+        } catch (IOException | RuntimeException | Error e) {
+            LOG.error("CONSORT-H423 group={} the state of the failed member can't be saved yet", group, e);
+            later(PATIENCE_NANOS, () -> writeFinished(head, spools, omitted));
+        }
     }
 
     /** @param omitted the models whose state can't be saved. They must not cost the others theirs */
-    private void writeFailed(GroupSnapshot.Head head, Map<String, Snapshot> snapshots, Map<String, Throwable> omitted) {
-        LOG.info("group={} is saving the state of the failed member", group);
-        Map<String, Spool> spools = new TreeMap<>();
+    private void writeFailed(GroupSnapshot.Head head, Map<String, Spool> spools, Map<String, Throwable> omitted) {
         DataDirectory directory = groupContext.environment().dataDirectory().unrestricted();
-        snapshots.forEach((name, snapshot) -> {
-            Spool spool = new Spool(
-                    directory,
-                    Spool.MEMORY_LIMIT_BYTES,
-                    MemoryShare.STATE.of(groupContext.environment().heapBytes()));
-            spools.put(name, spool);
-            try (snapshot) {
-                snapshot.writeTo(spool.output());
-            } catch (IOException | RuntimeException | Error e) {
-                spool.discard();
-                omitted.put(name, e);
-            }
-        });
         try {
             // A full disk is not the model's fault, and a file without that model would hide a complete one elsewhere.
             for (Spool spool : spools.values()) {
