@@ -16,6 +16,7 @@ import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.ValueDeserializer;
@@ -143,6 +144,13 @@ final class JsonEncoding implements ValueEncoding {
             }
         }
 
+        private static final class NoClassKey extends com.fasterxml.jackson.databind.KeyDeserializer {
+            @Override
+            public Object deserializeKey(String key, com.fasterxml.jackson.databind.DeserializationContext context) {
+                throw new IllegalArgumentException(NO_CLASSES);
+            }
+        }
+
         static @Nullable Mapper of(BeanFactory beans) {
             var own = beans.getBeanProvider(com.fasterxml.jackson.databind.ObjectMapper.class)
                     .getIfUnique();
@@ -150,7 +158,8 @@ final class JsonEncoding implements ValueEncoding {
                     ? null
                     : new Jackson2(own.copy()
                             .registerModule(new com.fasterxml.jackson.databind.module.SimpleModule("consort")
-                                    .addDeserializer(Class.class, new NoClass()))
+                                    .addDeserializer(Class.class, new NoClass())
+                                    .addKeyDeserializer(Class.class, new NoClassKey()))
                             .deactivateDefaultTyping()
                             .setPolymorphicTypeValidator(
                                     com.fasterxml.jackson.databind.jsontype.BasicPolymorphicTypeValidator.builder()
@@ -189,12 +198,21 @@ final class JsonEncoding implements ValueEncoding {
             }
         }
 
+        private static final class NoClassKey extends KeyDeserializer {
+            @Override
+            public Object deserializeKey(String key, DeserializationContext context) {
+                throw new IllegalArgumentException(NO_CLASSES);
+            }
+        }
+
         static @Nullable Mapper of(BeanFactory beans) {
             ObjectMapper own = beans.getBeanProvider(ObjectMapper.class).getIfUnique();
             return own == null
                     ? null
                     : new Jackson3(own.rebuild()
-                            .addModule(new SimpleModule("consort").addDeserializer(Class.class, new NoClass()))
+                            .addModule(new SimpleModule("consort")
+                                    .addDeserializer(Class.class, new NoClass())
+                                    .addKeyDeserializer(Class.class, new NoClassKey()))
                             .deactivateDefaultTyping()
                             .polymorphicTypeValidator(
                                     BasicPolymorphicTypeValidator.builder().build())

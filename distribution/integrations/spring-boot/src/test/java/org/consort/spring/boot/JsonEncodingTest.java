@@ -88,6 +88,10 @@ class JsonEncodingTest {
         public Class<?> type = String.class;
     }
 
+    public static class WithClassKey {
+        public Map<Class<?>, Integer> counts = Map.of(String.class, 1);
+    }
+
     @ParameterizedTest
     @ValueSource(classes = {Jackson2.class, Jackson3.class})
     void beans_evolve_and_need_no_equals(Class<?> mapper) {
@@ -129,6 +133,10 @@ class JsonEncodingTest {
                 "must not choose a class",
                 () -> DistributedMap.of(group, "w", String.class, WithClass.class)
                         .put("k", new WithClass()));
+        assertRefused(
+                "must not choose a class",
+                () -> DistributedMap.of(group, "x", String.class, WithClassKey.class)
+                        .put("k", new WithClassKey()));
     }
 
     static class Counted {
