@@ -209,7 +209,10 @@ public final class Problems {
     private Stream<Problem> undelivered(Set<Object> delivered) {
         return configurations("(service.factoryPid=" + OURS + "*)").stream()
                 .filter(each -> MANY.matcher(each.getFactoryPid()).matches() && !delivered.contains(each.getPid()))
-                .map(each -> new Problem(each.getPid() + ": has not been applied yet", false));
+                .map(each -> new Problem(
+                        each.getPid()
+                                + ": has not been applied yet: if this persists, check the disk, and see the files in log/",
+                        false));
     }
 
     /**
