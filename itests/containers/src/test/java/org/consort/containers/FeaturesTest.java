@@ -4,6 +4,7 @@ import static org.consort.containers.FeatureNode.Behaviour.BE_UNHEALTHY;
 import static org.consort.containers.FeatureNode.Behaviour.BLOCK;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -106,6 +107,17 @@ class FeaturesTest {
         group.assertRuns(shop, callers);
         assertEquals(List.of(), group.starts(reader));
         oldest.shell("feature remove callers").expect(0);
+        group.assertRuns(shop);
+    }
+
+    @Test
+    void a_model_in_a_feature_is_refused_by_name() throws Exception {
+        TestFeature carrier = next("carrier").providingModel();
+
+        oldest.deploy("install", carrier, "").result().expect(0);
+
+        assertTrue(youngest.home.log().contains("CONSORT-H610 group=test model=stowaway"), youngest.home::log);
+        oldest.shell("feature remove carrier").expect(0);
         group.assertRuns(shop);
     }
 

@@ -73,6 +73,12 @@ final class TestFeature {
         return importing(Jars.LOAD);
     }
 
+    /** Makes the plug-in provide a model. */
+    TestFeature providingModel() {
+        classes = new String[] {"ModelPlugin", "Plugin"};
+        return importing("org.consort,org.consort.spi,org.consort.spi.model");
+    }
+
     /** Selects the members with this property, given as {@code KEY=VALUE}. */
     TestFeature where(String property) {
         where = property;

@@ -65,6 +65,7 @@ final class DurableScenario implements Application {
     private long nowMillis = 100;
     private ClusterSim.Plan plan = PLAN;
     private long gapMicros = 60_000;
+    private long heapBytes = MemoryShare.NOMINAL_HEAP_BYTES;
 
     DurableScenario(long seed, int size) {
         schedule = Schedule.quiet(seed, size)
@@ -156,6 +157,11 @@ final class DurableScenario implements Application {
         return models;
     }
 
+    DurableScenario withHeap(long bytes) {
+        heapBytes = bytes;
+        return this;
+    }
+
     DurableScenario withLoadEvery(long millis) {
         gapMicros = millis * 1_000;
         return this;
@@ -244,7 +250,7 @@ final class DurableScenario implements Application {
 
     @Override
     public long heapBytes(String node) {
-        return MemoryShare.NOMINAL_HEAP_BYTES / (smallNodes.contains(node) ? 4 : 1);
+        return heapBytes / (smallNodes.contains(node) ? 4 : 1);
     }
 
     @Override

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.consort.Force;
@@ -152,6 +154,31 @@ class RestartTest {
                         who,
                         process -> assertEquals(who.equals("c") ? "2" : "1", statistic(process, "transfers.received")))
                 .run();
+    }
+
+    /** A restart would have to hold that log in memory. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void writes_are_throttled_only_while_they_outrun_a_snapshot(boolean isSlow) {
+        new DurableScenario(1, 3)
+                .withHeap(4 << 20)
+                .withLoadEvery(500)
+                .then(new Fault.SnapshotsSlow("b", isSlow ? 2_000 : 0, 1_000), 10)
+                .expect("a", "a receipt", group -> group.submit(ByteBuffer.allocate(8 << 10)), Outcome::isDone)
+                .expect("a", "a receipt", RestartTest::writeLogShare, Outcome::isDone)
+                .check("b", process -> assertEquals(isSlow ? "1" : "0", statistic(process, "transfer.throttles")))
+                .pause(1_500)
+                .expect("a", "the full speed", RestartTest::writeLogShare, Outcome::isDone)
+                .run();
+    }
+
+    /** An eighth of the heap, and a little more. */
+    private static CompletableFuture<?> writeLogShare(Group group) {
+        CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+        for (int count = 0; count < 36; count++) {
+            last = last.thenCompose(receipt -> group.submit(ByteBuffer.allocate(16 << 10)));
+        }
+        return last;
     }
 
     @ParameterizedTest

@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,7 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.Group;
+import org.consort.OutcomeUnknownException;
+import org.consort.database.Database;
 import org.consort.junit.ConsortExtension;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobSpec;
@@ -97,6 +103,41 @@ class AbsenceTest {
 
         assertEquals(SUCCEEDED, get(scheduler.finished("long")).state());
         assertEquals(List.of("up"), Files.readAllLines(folder.resolve("runs")));
+    }
+
+    @Test
+    void a_job_whose_start_gets_no_answer_runs_once_and_loses_no_attempt() throws Exception {
+        AtomicBoolean isLost = new AtomicBoolean();
+        Database database = consort.group("a").get(Database.class);
+        Database forgetful = proxy(Database.class, (self, method, arguments) -> {
+            Object result = method.invoke(database, arguments);
+            boolean loses = method.getName().equals("submit")
+                    && arguments[0].toString().contains(JobTable.JOBS)
+                    && !isLost.getAndSet(true);
+            return loses
+                    ? ((CompletableFuture<?>) result)
+                            .thenCompose(done -> CompletableFuture.failedFuture(new OutcomeUnknownException("cut off")))
+                    : result;
+        });
+        Group group = proxy(
+                Group.class,
+                (self, method, arguments) -> method.getName().equals("get") && arguments[0] == Database.class
+                        ? forgetful
+                        : method.invoke(consort.group("a"), arguments));
+        schedulers.put("a", new GroupScheduler(group, folder.resolve("a"), Set::of, TestMembers.slots(1)));
+        Scheduler scheduler = open("c", 0, Duration.ofHours(1));
+
+        get(scheduler.submit(JobSpec.shell("echo up >>" + folder + "/runs").id("once")));
+
+        Job job = get(scheduler.finished("once"));
+        assertEquals(
+                List.of(true, SUCCEEDED, 1),
+                List.of(isLost.get(), job.state(), job.attempt().orElseThrow().number()));
+        assertEquals(List.of("up"), Files.readAllLines(folder.resolve("runs")));
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
     @Test
