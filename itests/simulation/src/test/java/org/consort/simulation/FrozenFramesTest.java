@@ -26,6 +26,7 @@ import org.consort.host.base.wire.ForceFrame;
 import org.consort.host.base.wire.Heartbeat;
 import org.consort.host.base.wire.JoinRequest;
 import org.consort.host.base.wire.JoinResponse;
+import org.consort.host.base.wire.LastView;
 import org.consort.host.base.wire.LogAnnouncement;
 import org.consort.host.base.wire.LogPosition;
 import org.consort.host.base.wire.MemberReport;
@@ -221,7 +222,16 @@ class FrozenFramesTest {
                 force(new ForceFrame.Done(20, 21, 22, 23, names, "why")),
                 stackEntry(new StackEntry.Proposal(20, stack, true)),
                 stackEntry(new StackEntry.Answer(20, 21, true, "why")),
-                stackEntry(new StackEntry.Endpoint(20, "192.0.2.4:7800")));
+                stackEntry(new StackEntry.Endpoint(20, "192.0.2.4:7800")),
+                // Not a frame: an upgraded node reads it from its own disk.
+                new Sample<>(
+                        new LastView(
+                                new CrashReport(id, 20, 21, 22, Set.of(23), true),
+                                names,
+                                List.of("tcp 192.0.2.5:7800"),
+                                Map.of("d", "192.0.2.6:7800")),
+                        LastView::read,
+                        LastView::write));
     }
 
     private static Sample<ForceFrame> force(ForceFrame frame) {

@@ -166,9 +166,10 @@ final class FeatureStore {
     private FeatureSet decode(byte[] bytes) throws IOException {
         ByteReader in = ByteReader.of(bytes);
         in.check(in.getInt() == checksum(in.copy().getRestView()), "wrong checksum");
-        if (in.getByte() != FORMAT) {
-            throw new IOException(
-                    index + " was written by another version of Consort: run that version, or delete the folder");
+        int format = in.getByte();
+        if (format != FORMAT) {
+            throw new IOException(index + " has format 'features " + format
+                    + "', but this version of Consort reads 'features " + FORMAT + "': use the version that wrote it");
         }
         FeatureSet set = FeatureCodec.read(in);
         in.atEnd();

@@ -125,7 +125,7 @@ record AttemptFolders(Path root) {
     }
 
     private boolean isNeeded(JobTable table, String self, String id, long token) throws IOException {
-        if (table.revision() < token) {
+        if (table.revision() < token || table.isUnreadable(id)) {
             return true;
         }
         Optional<VersionedJob> version = table.known(id);

@@ -349,6 +349,16 @@ final class JobTable {
         return database.get(JOBS, Key.of(id)).flatMap(JobTable::version);
     }
 
+    /** Whether a job's row in this member's state is invalid. A later version may understand it, and need its files. */
+    boolean isUnreadable(String id) {
+        try {
+            database.get(JOBS, Key.of(id)).ifPresent(JobText::read);
+            return false;
+        } catch (IllegalArgumentException | DateTimeException e) {
+            return true;
+        }
+    }
+
     /** All jobs in this member's current state, which may be outdated. */
     List<VersionedJob> known() {
         try (DatabaseSnapshot reading = database.snapshot()) {
