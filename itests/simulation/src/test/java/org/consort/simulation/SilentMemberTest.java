@@ -144,6 +144,14 @@ class SilentMemberTest {
                 run(Stack.RING.plan.with(Stack.RING.saturated), Failure.MUTE, new Victims(5, Set.of(1, 4)), 97));
     }
 
+    /** A write waits for the election, and then for the exclusion of the follower for which the log is full. */
+    @Test
+    void a_new_leader_does_not_wait_long_for_a_follower_that_fell_silent_with_the_old_one() {
+        assertEquals(
+                List.of(),
+                run(Stack.QUORUM.plan.with(Stack.QUORUM.saturated), Failure.DEAF, new Victims(5, Set.of(0, 1)), 5));
+    }
+
     /** A ring of more than eight members has only a few of them probe all others. */
     @ParameterizedTest
     @EnumSource(names = {"PAUSE", "DEAF"})

@@ -12,7 +12,10 @@ import org.consort.spi.transport.Channel;
 /** The leader of one term: orders blocks and replicates its log to all members (§3.5). */
 final class Leader implements VotePredicate {
 
-    /** Exclusion costs more than an election, so a silent member gets this much more than its response timeout. */
+    /**
+     * Exclusion costs more than an election, so a silent member gets this much more than its response timeout. One that
+     * has never answered this leader does not: the clients have waited for the election already.
+     */
     private static final int GRACE_BEATS = 2;
 
     /** The group becomes quiescent after this many heartbeats between which nothing has happened. */
@@ -541,7 +544,8 @@ final class Leader implements VotePredicate {
                 isNearlyFull && other.matched() < delivery.kept() && log.view().contains(other.id());
         Progress stuck = targets.stuck(isAwaited, heartbeats.limit());
         for (Progress other : targets) {
-            if (isAnswered && (other == stuck || isAwaited.test(other) && heartbeats.isSilent(other, GRACE_BEATS))) {
+            int grace = other.answeredBeat() < 0 ? 0 : GRACE_BEATS;
+            if (isAnswered && (other == stuck || isAwaited.test(other) && heartbeats.isSilent(other, grace))) {
                 context.host()
                         .complain(
                                 other.id(),
