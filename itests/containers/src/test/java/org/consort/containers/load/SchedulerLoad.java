@@ -45,7 +45,8 @@ public final class SchedulerLoad implements BundleActivator, WatchListener, Func
     public void changed(long revision, List<RowEvent> events) {
         for (RowEvent event : events) {
             String id = event.key().toString();
-            String text = event.row().map(Row::text).orElse("state=forgotten");
+            // The member of a lost job may report later. That only adds to the reason; see AttemptResult.late.
+            String text = event.row().map(Row::text).orElse("state=forgotten").replaceFirst("; since then, .*", "");
             String before = ends.get(id);
             if (before != null && !before.equals(text)) {
                 doubled.put(id, before + " and then " + text);
