@@ -1,6 +1,6 @@
 /**
  * The data replication algorithms that come with Consort: {@code active} and {@code hot-standby}. They depend only on
- * {@link org.consort.spi.replication}. Called on the group's thread.
+ * {@code org.consort.spi.replication}. Called on the group's thread.
  */
 @NullMarked
 package org.consort.services.replication;

@@ -313,7 +313,7 @@ abstract class MembershipClauses extends MachineClauses {
     }
 
     /**
-     * The false evidence that makes two lines of a group of {@link #falseEvidenceGroupSize} whose oldest member is cut
+     * The false evidence that makes two lines of a group of {@code falseEvidenceGroupSize} whose oldest member is cut
      * off.
      */
     protected List<Fault.FalseEvidence> falseEvidence() {
