@@ -90,6 +90,8 @@ class CheckpointStoreTest {
 
         pack();
         assertEquals(Path.of("../b"), Files.readSymbolicLink(job.path().resolve("a/link")));
+        // Without root, JUnit can't delete a read-only directory whose name is not UTF-8.
+        assertTrue(JobDirectory.remove(job.path()));
     }
 
     @Test
