@@ -2,6 +2,7 @@ package org.consort.demo.driver;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -88,7 +89,14 @@ final class Scenario {
                 Runtime.getRuntime().availableProcessors());
     }
 
+    /** On a busy machine, a member may be blocked for a moment. One more fault could then cost the majority. */
+    private void awaitWholeGroup() throws InterruptedException {
+        run.await("all members active", TIMEOUT_SECONDS, () -> up().size() == options.members());
+    }
+
     private void killOldest() throws IOException, InterruptedException {
+        awaitWholeGroup();
+        List<ObservedMember> survivors = new ArrayList<>(up());
         ObservedMember oldest = up().stream()
                 .filter(member -> member.view()
                         .oldest()
@@ -104,7 +112,7 @@ final class Scenario {
         LockSupport.parkNanos(HALFWAY_NANOS);
         oldest.recordFault(ObservedMember.Fault.KILLED);
         oldest.container().kill();
-        List<ObservedMember> survivors = up();
+        survivors.remove(oldest);
         run.await(
                 "a view without " + oldest.name(),
                 TIMEOUT_SECONDS,
@@ -145,6 +153,7 @@ final class Scenario {
     }
 
     private void pause() throws IOException, InterruptedException {
+        awaitWholeGroup();
         List<ObservedMember> up = up();
         ObservedMember paused = up.get(1);
         String identity = paused.view().self();
