@@ -352,8 +352,14 @@ class SchedulerTest {
     @Test
     void a_scheduler_that_is_opened_anew_sees_to_the_jobs_of_the_one_before() throws Exception {
         Scheduler scheduler = members.at(2);
-        get(scheduler.submit(JobSpec.of("sleep", "1000").id("once").at(JobTarget.member("a"))));
-        await("once", RUNNING);
+        get(scheduler.submit(
+                JobSpec.shell("echo up; exec sleep 1000").id("once").at(JobTarget.member("a"))));
+        // A job is listed as running before its command starts. Until then, a closing scheduler gives it back.
+        AWAIT.until(
+                "it runs",
+                () -> get(members.at(0).output("once"))
+                        .filter(output -> output.total() > 0)
+                        .isPresent());
 
         members.reopen(0, folder, TWO);
 
