@@ -223,8 +223,9 @@ public final class StateRescue {
     private static Map<String, Spool> finished(Map<String, CompletableFuture<Spool>> spools) {
         Map<String, Spool> finished = new TreeMap<>();
         spools.forEach((name, spool) -> {
-            if (spool.isDone()) {
-                finished.put(name, spool.join());
+            Spool done = spool.getNow(null);
+            if (done != null) {
+                finished.put(name, done);
             }
         });
         return finished;
