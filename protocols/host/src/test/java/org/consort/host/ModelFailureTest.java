@@ -2,6 +2,7 @@ package org.consort.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -111,6 +112,29 @@ class ModelFailureTest {
         Path second = Path.of(backupsOf("a").get(0).toString().replace(".backup", ".2.backup"));
         String complete = Files.readString(second, StandardCharsets.ISO_8859_1);
         assertTrue(complete.contains("before") && complete.contains("boom"));
+    }
+
+    @Test
+    void a_partial_file_has_no_model_that_the_disk_has_cut_short() throws IOException {
+        cluster.network.heapBytes = 32 << 20;
+        cluster.extraModels = List.of(AddedModelTest.LATE);
+        cluster.startAll("a");
+        cluster.network.hold("a/consort-orders-rescue-" + AddedModelTest.LATE.name());
+        Path data = cluster.network.environment("a").dataDirectory().path();
+        Files.createDirectories(data);
+        cluster.history("a").prefix = out -> {
+            Path away = Files.move(data, data.resolveSibling("away"));
+            Files.createFile(data);
+            // The model ignores the error, and then the disk works again.
+            assertThrows(IOException.class, () -> out.write(new byte[16 << 20]));
+            Files.delete(data);
+            Files.move(away, data);
+        };
+
+        cluster.history("a").add("boom");
+        cluster.network.run(61_000);
+
+        assertTrue(backupsOf("a").get(0).toFile().length() < 1 << 20);
     }
 
     @Test

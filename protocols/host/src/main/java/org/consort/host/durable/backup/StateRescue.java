@@ -210,6 +210,7 @@ public final class StateRescue {
                     () -> {
                         try (snapshot) {
                             snapshot.writeTo(spool.output());
+                            spool.checkWritten();
                         } catch (IOException | RuntimeException | Error e) {
                             spool.discard();
                             omitted.put(name, e);
