@@ -46,7 +46,6 @@ final class ProtocolFaultInjector {
         sim.network().healAll();
         processes.hosts().forEach(host -> {
             host.simThread().restoreSpeed();
-            host.submitter.stopSubmitting();
             host.crashAtSend(Long.MAX_VALUE / 2, true);
             host.detector().clearForcedSuspicions();
         });

@@ -1,0 +1,32 @@
+package org.consort.testkit.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import org.consort.testkit.check.Event;
+import org.consort.testkit.sequencer.Bug;
+import org.consort.testkit.sequencer.SequencerFactory;
+import org.junit.jupiter.api.Test;
+
+class ProtocolSimTest {
+
+    /** Under load, a group is quiescent only by chance. */
+    @Test
+    void a_process_that_starts_while_the_group_settles_has_no_load() {
+        Schedule schedule = Schedule.quiet(1, 3).load(new Schedule.Load(1_000_000, 10_000, 100, 1));
+        ProtocolSim sim = new ProtocolSim(new SequencerFactory(Bug.NONE), schedule, Trace.last(1));
+        sim.start();
+        sim.until(100 * VirtualClock.MILLI, () -> false);
+        sim.excluded(sim.members().get(2));
+
+        sim.result().orThrow("ProtocolSimTest");
+
+        assertEquals(3, sim.history().all(Event.FinalState.class).size());
+        assertEquals(
+                List.of(),
+                sim.history().all(Event.Submitted.class).stream()
+                        .filter(submitted -> submitted.at().incarnation() > 1)
+                        .limit(1)
+                        .toList());
+    }
+}
