@@ -96,22 +96,22 @@ class ModelFailureTest {
         cluster.extraModels = List.of(AddedModelTest.LATE);
         cluster.startAll("a");
         cluster.submit("a", "before");
-        HistoryModel hanging = ((HistoryModel.NodeModel) cluster.group("a").get(Object.class)).now();
+        Group a = cluster.group("a");
+        HistoryModel hanging = ((HistoryModel.NodeModel) a.get(Object.class)).now();
         String thread = "a/consort-orders-rescue-" + AddedModelTest.LATE.name();
         cluster.network.hold(thread);
 
         hanging.add("boom");
-        cluster.network.run(61_000);
+        cluster.network.run(11_000);
 
-        assertTrue(rescuedAt("a").contains("before"));
-        assertFalse(rescuedAt("a").contains("boom"));
+        String partial = Files.readString(partialFileOf(a), StandardCharsets.ISO_8859_1);
+        assertTrue(partial.contains("before"));
+        assertFalse(partial.contains("boom"));
 
         cluster.network.release(thread);
         cluster.nodes.get("a").close();
 
-        Path second = Path.of(backupsOf("a").get(0).toString().replace(".backup", ".2.backup"));
-        String complete = Files.readString(second, StandardCharsets.ISO_8859_1);
-        assertTrue(complete.contains("before") && complete.contains("boom"));
+        assertTrue(rescuedAt("a").contains("before") && rescuedAt("a").contains("boom"));
     }
 
     @Test
@@ -131,10 +131,18 @@ class ModelFailureTest {
             Files.move(away, data);
         };
 
+        Group a = cluster.group("a");
         cluster.history("a").add("boom");
-        cluster.network.run(61_000);
+        cluster.network.run(11_000);
 
-        assertTrue(backupsOf("a").get(0).toFile().length() < 1 << 20);
+        assertTrue(Files.size(partialFileOf(a)) < 1 << 20);
+    }
+
+    private static Path partialFileOf(Group group) {
+        List<Path> files = group.status().rescueFiles();
+        assertEquals(1, files.size());
+        assertTrue(files.get(0).toString().endsWith(".partial.backup"), files::toString);
+        return files.get(0);
     }
 
     @Test

@@ -43,8 +43,8 @@ public final class StateRescue {
     private static final Logger LOG = LoggerFactory.getLogger(StateRescue.class);
     private static final long RETRY_NANOS = 2_000_000_000L;
 
-    /** How long the models of a failed member wait for each other. */
-    private static final long PATIENCE_NANOS = 60_000_000_000L;
+    /** How long the models of a failed member wait for each other. Kubernetes kills a pod after 30 s. */
+    private static final long PATIENCE_NANOS = 10_000_000_000L;
 
     private final GroupContext groupContext;
     private final String group;
@@ -96,7 +96,8 @@ public final class StateRescue {
 
     /** Puts the group's rescue files into the status, and repeats that for as long as there are any. Blocks. */
     public void list() {
-        Pattern names = Pattern.compile("rescue-" + Pattern.quote(group) + "-\\p{XDigit}+-\\d+(\\.\\d+)?\\.backup");
+        Pattern names = Pattern.compile(
+                "rescue-" + Pattern.quote(group) + "-\\p{XDigit}+-\\d+(\\.partial)?(\\.\\d+)?\\.backup");
         Path directory = groupContext.environment().dataDirectory().path();
         List<Path> files = Stream.ofNullable(directory.toFile().list())
                 .flatMap(Stream::of)
@@ -132,7 +133,7 @@ public final class StateRescue {
 
     private void writeRetained(LocalSnapshot copy) {
         try {
-            Path file = write(copy.head(), copy.spooled());
+            Path file = write(copy.head(), copy.spooled(), "");
             if (pending.remove(copy) && pending.isEmpty()) {
                 groupContext.status().rescueFails(Optional.empty());
                 nonePending.complete(null);
@@ -244,7 +245,7 @@ public final class StateRescue {
             LOG.warn(
                     "CONSORT-H424 group={} a part of the failed member's state is saved in {}. It lacks the models {}, which have failed or are still writing their state",
                     group,
-                    write(head, ready),
+                    write(head, ready, ".partial"),
                     spools.keySet().stream()
                             .filter(name -> !ready.containsKey(name))
                             .toList());
@@ -277,7 +278,7 @@ public final class StateRescue {
             LOG.warn(
                     "CONSORT-H422 group={} the state of the failed member is saved in {}{}. If no member is left, see 'All members of a group in memory have failed' in docs/operations/backup.md",
                     group,
-                    write(copy.head(), copy.spooled()),
+                    write(copy.head(), copy.spooled(), ""),
                     without);
             copy.close();
         } catch (IOException | RuntimeException | Error e) {
@@ -287,9 +288,9 @@ public final class StateRescue {
     }
 
     /** The file appears only when it is complete, and never replaces another one. */
-    private Path write(GroupSnapshot.Head head, Map<String, Spool> models) throws IOException {
+    private Path write(GroupSnapshot.Head head, Map<String, Spool> models, String suffix) throws IOException {
         Path directory = groupContext.environment().dataDirectory().path();
-        String name = "rescue-" + group + "-" + Long.toHexString(head.view().line()) + "-" + head.lastIndex();
+        String name = "rescue-" + group + "-" + Long.toHexString(head.view().line()) + "-" + head.lastIndex() + suffix;
         Path file = directory.resolve(name + ".backup");
         for (int number = 2; Files.exists(file); number++) {
             file = directory.resolve(name + "." + number + ".backup");
