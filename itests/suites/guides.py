@@ -116,9 +116,13 @@ class Endpoint(threading.local):
     """An HTTP server, with one connection for each thread. It repeats no request."""
 
     def __init__(self, connect, headers):
-        self.connection, self.headers = connect(), headers
+        self.connection, self.headers, self.last_request = connect(), headers, 0
 
     def request(self, method, path, body=None):
+        # Servers close idle connections: a filer of SeaweedFS after 10 s.
+        if time.monotonic() - self.last_request > 5:
+            self.connection.close()
+        self.last_request = time.monotonic()
         try:
             self.connection.request(method, path, body, self.headers)
             response = self.connection.getresponse()
