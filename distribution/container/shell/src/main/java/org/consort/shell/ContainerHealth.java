@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consort.Group;
@@ -59,14 +60,18 @@ final class ContainerHealth {
      * Checks until the container is healthy, a problem is permanent, or the time is over. Meanwhile prints what it is
      * waiting for.
      */
-    ContainerHealth await(Duration timeout, PrintStream progress) throws InterruptedException {
-        long deadline = System.nanoTime() + timeout.toNanos();
+    ContainerHealth await(Duration timeout, LongSupplier nanoTime, PrintStream progress) throws InterruptedException {
+        long deadline = nanoTime.getAsLong() + timeout.toNanos();
         String printed = "";
         check();
-        long lastTransientNanos = System.nanoTime();
-        while (!isGood() && System.nanoTime() < deadline && System.nanoTime() - lastTransientNanos < GRACE_NANOS) {
+        long giveUpAt = Long.MAX_VALUE;
+        while (!isGood() && nanoTime.getAsLong() < deadline) {
             if (!needsOperator()) {
-                lastTransientNanos = System.nanoTime();
+                giveUpAt = Long.MAX_VALUE;
+            } else if (nanoTime.getAsLong() >= giveUpAt) {
+                break;
+            } else {
+                giveUpAt = Math.min(giveUpAt, nanoTime.getAsLong() + GRACE_NANOS);
             }
             String waiting = waitingFor();
             if (!waiting.isEmpty() && !waiting.equals(printed)) {

@@ -117,7 +117,7 @@ public final class GogoCommands {
                         problems::found,
                         () -> node.featureReader().isPresent())
                 .local(line.has("--local"))
-                .await(line.startupWait(0), out);
+                .await(line.startupWait(0), System::nanoTime, out);
         health.print(out, line.has("--json"), problems.notices());
         if (!health.isGood()) {
             throw new CommandException(CommandException.ERROR, "");

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.feature.Features;
@@ -48,10 +49,26 @@ class ContainerHealthTest {
         }));
 
         ContainerHealth health = new ContainerHealth(() -> groups, List::of, () -> true)
-                .await(Duration.ZERO, new PrintStream(OutputStream.nullOutputStream()));
+                .await(Duration.ZERO, System::nanoTime, new PrintStream(OutputStream.nullOutputStream()));
 
         assertEquals(healthy, health.isGood());
         assertEquals(healthy, health.isGood(), "the verdict has changed without another check");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 100", "true, 10"})
+    void only_a_lasting_problem_ends_the_wait_early_even_if_checks_are_slow(boolean lasting, long seconds)
+            throws InterruptedException {
+        AtomicLong now = new AtomicLong();
+        Supplier<List<Problems.Problem>> slowCheck = () -> {
+            now.addAndGet(Duration.ofSeconds(5).toNanos());
+            return List.of(new Problems.Problem("a problem", lasting));
+        };
+
+        new ContainerHealth(List::of, slowCheck, () -> false)
+                .await(Duration.ofSeconds(100), now::get, new PrintStream(OutputStream.nullOutputStream()));
+
+        assertEquals(Duration.ofSeconds(seconds), Duration.ofNanos(now.get()));
     }
 
     private static <T> T proxy(Class<T> type, InvocationHandler handler) {
