@@ -78,8 +78,11 @@ class RatisVolumeTest {
     }
 
     private String start(ProcessCluster cluster, String name, String seed) throws Exception {
-        List<String> options = List.of("-Xmx256m", "-XX:+ExitOnOutOfMemoryError", "-Dconsort.data=" + folder);
-        return cluster.start(Program.java(options, Sender.class, name, seed)).await("joined", Await.LONG);
+        List<String> options = List.of(
+                "-Xmx256m", "-XX:+ExitOnOutOfMemoryError", "-XX:+DisplayVMOutputToStderr", "-Dconsort.data=" + folder);
+        Path log = Path.of("target", "volume-" + name + ".log");
+        return cluster.start(Program.java(options, Sender.class, name, seed).errorsTo(log))
+                .await("joined", Await.LONG);
     }
 
     private static long size(File file) {
