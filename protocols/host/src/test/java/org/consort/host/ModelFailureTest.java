@@ -69,7 +69,7 @@ class ModelFailureTest {
         cluster.submit("a", "before");
         cluster.history("a").add("boom");
 
-        restoreFrom("b");
+        restoreFrom("b", "backup");
 
         // The model had added the entry before it threw.
         assertEquals(List.of("before", "boom"), cluster.history("c").entries);
@@ -86,7 +86,7 @@ class ModelFailureTest {
         broken.isUnreadable = true;
         broken.add("boom");
 
-        restoreFrom("b");
+        restoreFrom("b", "partial.backup");
 
         assertEquals(List.of("before"), cluster.history("c").entries);
     }
@@ -114,12 +114,15 @@ class ModelFailureTest {
         assertTrue(rescuedAt("a").contains("before") && rescuedAt("a").contains("boom"));
     }
 
-    @Test
-    void a_partial_file_has_no_model_that_the_disk_has_cut_short() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_model_that_the_disk_cuts_short_is_left_out_of_a_partial_file(boolean otherHangs) throws IOException {
         cluster.network.heapBytes = 32 << 20;
         cluster.extraModels = List.of(AddedModelTest.LATE);
         cluster.startAll("a");
-        cluster.network.hold("a/consort-orders-rescue-" + AddedModelTest.LATE.name());
+        if (otherHangs) {
+            cluster.network.hold("a/consort-orders-rescue-" + AddedModelTest.LATE.name());
+        }
         Path data = cluster.network.environment("a").dataDirectory().path();
         Files.createDirectories(data);
         cluster.history("a").prefix = out -> {
@@ -132,10 +135,12 @@ class ModelFailureTest {
         };
 
         Group a = cluster.group("a");
-        cluster.history("a").add("boom");
+        ((HistoryModel.NodeModel) a.get(Object.class)).now().add("boom");
         cluster.network.run(11_000);
 
-        assertTrue(Files.size(partialFileOf(a)) < 1 << 20);
+        String partial = Files.readString(partialFileOf(a), StandardCharsets.ISO_8859_1);
+        assertTrue(partial.length() < 1 << 20);
+        assertEquals(!otherHangs, partial.contains("boom"));
     }
 
     private static Path partialFileOf(Group group) {
@@ -215,7 +220,8 @@ class ModelFailureTest {
         cluster.network.heal();
         cluster.awaitTogether("a", "b", "c");
 
-        assertTrue(rescuedAt("c").contains("only here"));
+        assertTrue(Files.readString(partialFileOf(cluster.group("c")), StandardCharsets.ISO_8859_1)
+                .contains("only here"));
     }
 
     @Test
@@ -266,13 +272,13 @@ class ModelFailureTest {
         cluster.nodes.get(node).close();
     }
 
-    private void restoreFrom(String node) throws IOException {
+    private void restoreFrom(String node, String extension) throws IOException {
         cluster.network.await(
                 "all members end",
                 () -> cluster.nodes.values().stream()
                         .allMatch(each -> each.groups().isEmpty()));
-        cluster.network.await("the backup", () -> !backupsOf(node).isEmpty());
-        Path backup = backupsOf(node).get(0);
+        cluster.network.await("the backup", () -> !filesOf(node, extension).isEmpty());
+        Path backup = filesOf(node, extension).get(0);
         List.of("a", "b", "c").forEach(cluster::kill);
         Path log = Path.of(cluster.network.environment("a").disk("orders").where());
         Files.copy(backup, Files.createDirectories(log).resolve(LogFiles.BACKUP));
@@ -281,10 +287,14 @@ class ModelFailureTest {
     }
 
     private List<Path> backupsOf(String node) {
+        return filesOf(node, "backup");
+    }
+
+    private List<Path> filesOf(String node, String extension) {
         Path data = cluster.network.environment(node).dataDirectory().path();
         return Stream.ofNullable(data.toFile().list())
                 .flatMap(Stream::of)
-                .filter(name -> name.matches("rescue-orders-\\p{XDigit}+-\\d+\\.backup"))
+                .filter(name -> name.matches("rescue-orders-\\p{XDigit}+-\\d+\\." + extension))
                 .map(data::resolve)
                 .toList();
     }

@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -238,11 +239,19 @@ public final class LocalSnapshot {
         return List.of(headBytes.toByteArray(), notes.toBytes(), models);
     }
 
-    /** Takes over the spools of these models. */
+    /**
+     * Takes over spools.
+     *
+     * @param names all models of the group, including those without a spool
+     */
     public static LocalSnapshot of(
-            GroupSnapshot.Head head, Map<String, Spool> models, Executor transfer, DataDirectory directory) {
+            GroupSnapshot.Head head,
+            Collection<String> names,
+            Map<String, Spool> models,
+            Executor transfer,
+            DataDirectory directory) {
         LocalSnapshot copy = new LocalSnapshot(head, transfer, directory, 0, (same, never) -> {});
-        copy.names.addAll(models.keySet());
+        copy.names.addAll(names);
         copy.spools.putAll(models);
         return copy;
     }

@@ -11,10 +11,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consort.host.admission.retained.LocalSnapshot;
@@ -128,24 +130,30 @@ public final class StateRescue {
         copy.spool();
         copy.retain();
         written = CompletableFuture.runAsync(
-                () -> writeRetained(copy), groupContext.executors().transfer());
+                () -> save(copy, file -> reportDivergence(copy, file)),
+                groupContext.executors().transfer());
     }
 
-    private void writeRetained(LocalSnapshot copy) {
+    private void reportDivergence(LocalSnapshot copy, Path file) {
+        groupContext.status().diverged(file, copy.head().lastIndex());
+        if (!copy.incompleteModels().isEmpty()) {
+            LOG.error(
+                    "CONSORT-H205 group={} {} is incomplete: the models {} could not write their state, or their bundles were missing",
+                    group,
+                    file,
+                    copy.incompleteModels());
+        }
+    }
+
+    /** Writes the file, as often as it takes, and then closes the copy. */
+    private void save(LocalSnapshot copy, Consumer<Path> onSaved) {
         try {
-            Path file = write(copy.head(), copy.spooled(), "");
+            Path file = write(copy);
             if (pending.remove(copy) && pending.isEmpty()) {
                 groupContext.status().rescueFails(Optional.empty());
                 nonePending.complete(null);
             }
-            groupContext.status().diverged(file, copy.head().lastIndex());
-            if (!copy.incompleteModels().isEmpty()) {
-                LOG.error(
-                        "CONSORT-H205 group={} {} is incomplete: the models {} could not write their state, or their bundles were missing",
-                        group,
-                        file,
-                        copy.incompleteModels());
-            }
+            onSaved.accept(file);
         } catch (IOException | RuntimeException | Error e) {
             if (pending.add(copy)) {
                 nonePending = nonePending.isDone() ? new CompletableFuture<>() : nonePending;
@@ -157,7 +165,7 @@ public final class StateRescue {
                             + e.getMessage() + ". Free some space, and don't stop the node"));
             later(RETRY_NANOS, () -> {
                 if (pending.contains(copy)) {
-                    writeRetained(copy);
+                    save(copy, onSaved);
                 }
             });
             return;
@@ -195,7 +203,7 @@ public final class StateRescue {
         later(PATIENCE_NANOS, () -> writeFinished(head, spools, omitted));
         written = CompletableFuture.allOf(spools.values().toArray(CompletableFuture<?>[]::new))
                 .thenRunAsync(
-                        () -> writeFailed(head, finished(spools), omitted),
+                        () -> save(intact(head, spools, omitted), file -> reportFailure(file, omitted)),
                         groupContext.executors().transfer());
     }
 
@@ -222,97 +230,78 @@ public final class StateRescue {
         }
     }
 
-    private static Map<String, Spool> finished(Map<String, CompletableFuture<Spool>> spools) {
-        Map<String, Spool> finished = new TreeMap<>();
+    /** The models that have written their state so far. The others must not cost them theirs. */
+    private LocalSnapshot intact(
+            GroupSnapshot.Head head, Map<String, CompletableFuture<Spool>> spools, Map<String, Throwable> omitted) {
+        Map<String, Spool> intact = new TreeMap<>();
         spools.forEach((name, spool) -> {
             Spool done = spool.getNow(null);
-            if (done != null) {
-                finished.put(name, done);
+            if (done != null && !omitted.containsKey(name)) {
+                intact.put(name, done);
             }
         });
-        return finished;
+        Set<String> names = new TreeSet<>(spools.keySet());
+        names.addAll(omitted.keySet());
+        DataDirectory directory = groupContext.environment().dataDirectory().unrestricted();
+        return LocalSnapshot.of(head, names, intact, groupContext.executors().transfer(), directory);
     }
 
     /** Saves the models that are ready. If the others are only slow, a second file follows with all of them. */
     private void writeFinished(
             GroupSnapshot.Head head, Map<String, CompletableFuture<Spool>> spools, Map<String, Throwable> omitted) {
-        Map<String, Spool> ready = finished(spools);
-        if (ready.size() == spools.size()) {
+        // Not closed, because the second file needs the same spools.
+        LocalSnapshot ready = intact(head, spools, omitted);
+        if (spools.values().stream().allMatch(CompletableFuture::isDone)) {
             return;
         }
-        ready.keySet().removeAll(omitted.keySet());
         try {
             LOG.warn(
                     "CONSORT-H424 group={} a part of the failed member's state is saved in {}. It lacks the models {}, which have failed or are still writing their state",
                     group,
-                    write(head, ready, ".partial"),
-                    spools.keySet().stream()
-                            .filter(name -> !ready.containsKey(name))
-                            .toList());
+                    write(ready),
+                    ready.incompleteModels());
         } catch (IOException | RuntimeException | Error e) {
             LOG.error("CONSORT-H423 group={} the state of the failed member can't be saved yet", group, e);
             later(PATIENCE_NANOS, () -> writeFinished(head, spools, omitted));
         }
     }
 
-    /** @param omitted the models whose state can't be saved. They must not cost the others theirs */
-    private void writeFailed(GroupSnapshot.Head head, Map<String, Spool> spools, Map<String, Throwable> omitted) {
-        DataDirectory directory = groupContext.environment().dataDirectory().unrestricted();
-        try {
-            // A full disk is not the model's fault, and a file without that model would hide a complete one elsewhere.
-            for (Spool spool : spools.values()) {
-                spool.checkWritten();
-            }
-        } catch (IOException e) {
-            LOG.error("CONSORT-H423 group={} the state of the failed member can't be saved", group, e);
-            spools.values().forEach(Spool::discard);
-            return;
-        }
-        spools.keySet().removeAll(omitted.keySet());
-        writeSpooled(LocalSnapshot.of(head, spools, groupContext.executors().transfer(), directory), omitted);
+    private void reportFailure(Path file, Map<String, Throwable> omitted) {
+        LOG.warn(
+                "CONSORT-H422 group={} the state of the failed member is saved in {}{}. If no member is left, see 'All members of a group in memory have failed' in docs/operations/backup.md",
+                group,
+                file,
+                omitted.isEmpty() ? "" : ", without the models " + omitted);
     }
 
-    private void writeSpooled(LocalSnapshot copy, Map<String, Throwable> omitted) {
-        String without = omitted.isEmpty() ? "" : ", without the models " + omitted;
-        try {
-            LOG.warn(
-                    "CONSORT-H422 group={} the state of the failed member is saved in {}{}. If no member is left, see 'All members of a group in memory have failed' in docs/operations/backup.md",
-                    group,
-                    write(copy.head(), copy.spooled(), ""),
-                    without);
-            copy.close();
-        } catch (IOException | RuntimeException | Error e) {
-            LOG.error("CONSORT-H205 group={} holds on to the state of the failed member{}", group, without);
-            writeRetained(copy);
-        }
-    }
-
-    /** The file appears only when it is complete, and never replaces another one. */
-    private Path write(GroupSnapshot.Head head, Map<String, Spool> models, String suffix) throws IOException {
+    /** The file appears atomically, and never replaces another one. Its name says if it lacks a model. */
+    private Path write(LocalSnapshot copy) throws IOException {
+        GroupSnapshot.Head head = copy.head();
+        String suffix = copy.incompleteModels().isEmpty() ? "" : ".partial";
         Path directory = groupContext.environment().dataDirectory().path();
         String name = "rescue-" + group + "-" + Long.toHexString(head.view().line()) + "-" + head.lastIndex() + suffix;
         Path file = directory.resolve(name + ".backup");
         for (int number = 2; Files.exists(file); number++) {
             file = directory.resolve(name + "." + number + ".backup");
         }
-        Path partial = groupContext.environment().dataDirectory().createTempFile();
+        Path temporary = groupContext.environment().dataDirectory().createTempFile();
         try (Disk folder = new JvmDisk(directory)) {
-            try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
+            try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
                 BackupFile.write(
                         group,
-                        GroupSnapshot.ofSpools(head, models)::writeTo,
+                        GroupSnapshot.ofSpools(head, copy.spooled())::writeTo,
                         List.of(),
                         Channels.newOutputStream(channel));
                 channel.force(true);
             }
-            Files.move(partial, file);
+            Files.move(temporary, file);
             folder.forceNames();
             list();
             return file;
         } catch (IOException e) {
             throw new IOException(file + " can't be written: " + e.getMessage(), e);
         } finally {
-            Files.deleteIfExists(partial);
+            Files.deleteIfExists(temporary);
         }
     }
 }
