@@ -337,6 +337,12 @@ public final class ProtocolSim {
         return new View(77, 1, 1, schedule.policy(), quorumOf, ids.size(), members);
     }
 
+    /** Whether the processes still submit and read after this time. The load ends with the faults at the latest. */
+    boolean isUnderLoadAfter(long nanos) {
+        return !processes.haveFaultsEnded()
+                && clock.nowNanos() + nanos < schedule.load().millis() * VirtualClock.MILLI;
+    }
+
     private void settle() {
         long giveUpAt = clock.nowNanos() + SETTLE_NANOS;
         do {

@@ -99,10 +99,13 @@ final class SimProcesses {
         return replaced || !runs && (evident.contains(peer) || haveFaultsEnded && known.contains(peer));
     }
 
-    /** From now on every death can be proven. The load ends too, even at the processes that start later. */
+    /** From now on every death can be proven. */
     void endFaults() {
         haveFaultsEnded = true;
-        hosts().forEach(host -> host.submitter.stopSubmitting());
+    }
+
+    boolean haveFaultsEnded() {
+        return haveFaultsEnded;
     }
 
     boolean isQuiescent() {
@@ -128,9 +131,6 @@ final class SimProcesses {
     private MinimalHost start(String name) {
         MemberId id = new MemberId(name, incarnations.merge(name, 1L, Long::sum));
         MinimalHost host = new MinimalHost(sim, id);
-        if (haveFaultsEnded) {
-            host.submitter.stopSubmitting();
-        }
         known.add(id);
         for (MinimalHost other : hosts()) {
             sim.network().connect(host, other);

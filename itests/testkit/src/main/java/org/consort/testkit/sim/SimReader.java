@@ -24,7 +24,7 @@ final class SimReader {
             return;
         }
         long gap = random.between(0, 2 * load.readGapMicros()) * 1_000;
-        if (sim.clock().nowNanos() + gap < load.millis() * VirtualClock.MILLI) {
+        if (sim.isUnderLoadAfter(gap)) {
             host.simThread().postAfter(gap, () -> {
                 for (long reads = random.between(1, 3); reads > 0; reads--) {
                     read();

@@ -54,7 +54,7 @@ final class SimSubmitter {
     void begin() {
         Schedule.Load load = sim.schedule().load();
         long gap = random.between(0, 2 * load.gapMicros()) * 1_000;
-        if (load.gapMicros() > 0 && sim.clock().nowNanos() + gap < load.millis() * VirtualClock.MILLI && !silent) {
+        if (load.gapMicros() > 0 && sim.isUnderLoadAfter(gap) && !silent) {
             host.simThread().postAfter(gap, () -> {
                 enqueue(level(load));
                 begin();

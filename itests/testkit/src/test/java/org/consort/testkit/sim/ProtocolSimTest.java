@@ -1,6 +1,7 @@
 package org.consort.testkit.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.util.List;
 import org.consort.testkit.check.Event;
@@ -13,7 +14,7 @@ class ProtocolSimTest {
     /** Under load, a group is quiescent only by chance. */
     @Test
     void a_process_that_starts_while_the_group_settles_has_no_load() {
-        Schedule schedule = Schedule.quiet(1, 3).load(new Schedule.Load(1_000_000, 10_000, 100, 1));
+        Schedule schedule = Schedule.quiet(1, 3).load(new Schedule.Load(1_000_000, 10_000, 100, 1, 10_000));
         ProtocolSim sim = new ProtocolSim(new SequencerFactory(Bug.NONE), schedule, Trace.last(1));
         sim.start();
         sim.until(100 * VirtualClock.MILLI, () -> false);
@@ -28,5 +29,7 @@ class ProtocolSimTest {
                         .filter(submitted -> submitted.at().incarnation() > 1)
                         .limit(1)
                         .toList());
+        assertFalse(sim.history().all(Event.ReadRequested.class).stream()
+                .anyMatch(read -> read.at().incarnation() > 1));
     }
 }
