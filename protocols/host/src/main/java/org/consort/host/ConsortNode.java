@@ -8,8 +8,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -64,6 +66,9 @@ public final class ConsortNode implements Node {
 
     /** Of the groups that this node has left. They are written on daemon threads, and may be the only copies. */
     private volatile CompletableFuture<Void> rescueFiles = CompletableFuture.completedFuture(null);
+
+    /** The groups that this node has left, and whose rescue files are not on disk yet. */
+    private final Set<HostedGroup> unsaved = ConcurrentHashMap.newKeySet();
 
     private boolean closed;
     private volatile Optional<Thread> shutdownHook = Optional.empty();
@@ -270,7 +275,9 @@ public final class ConsortNode implements Node {
         synchronized (groups) {
             rescueFiles = CompletableFuture.allOf(rescueFiles, group.written());
             groups.remove(group.name(), group);
+            unsaved.add(group);
         }
+        group.rescue().settled().thenRun(() -> unsaved.remove(group));
     }
 
     @Override
@@ -406,6 +413,11 @@ public final class ConsortNode implements Node {
 
     /** Closes this node, and {@linkplain #suspend(Group) suspends} its groups. */
     public void suspend() {
+        synchronized (groups) {
+            for (HostedGroup failed : unsaved) {
+                rescueFiles = CompletableFuture.allOf(rescueFiles, failed.suspend());
+            }
+        }
         close(HostedGroup::suspend);
     }
 

@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.consort.Delivery;
 import org.consort.Group;
@@ -81,7 +83,7 @@ class ModelFailureTest {
         cluster.extraModels = List.of(AddedModelTest.LATE);
         cluster.startAll("a", "b", "c");
         cluster.submit("a", "before");
-        HistoryModel broken = ((HistoryModel.NodeModel) cluster.group("b").get(Object.class)).now();
+        HistoryModel broken = late("b");
         broken.lacksClass = failsAtOnce;
         broken.isUnreadable = true;
         broken.add("boom");
@@ -97,14 +99,14 @@ class ModelFailureTest {
         cluster.startAll("a");
         cluster.submit("a", "before");
         Group a = cluster.group("a");
-        HistoryModel hanging = ((HistoryModel.NodeModel) a.get(Object.class)).now();
+        HistoryModel hanging = late("a");
         String thread = "a/consort-orders-rescue-" + AddedModelTest.LATE.name();
         cluster.network.hold(thread);
 
         hanging.add("boom");
         cluster.network.run(11_000);
 
-        String partial = Files.readString(partialFileOf(a), StandardCharsets.ISO_8859_1);
+        String partial = read(partialFileOf(a));
         assertTrue(partial.contains("before"));
         assertFalse(partial.contains("boom"));
 
@@ -123,24 +125,84 @@ class ModelFailureTest {
         if (otherHangs) {
             cluster.network.hold("a/consort-orders-rescue-" + AddedModelTest.LATE.name());
         }
-        Path data = cluster.network.environment("a").dataDirectory().path();
-        Files.createDirectories(data);
-        cluster.history("a").prefix = out -> {
-            Path away = Files.move(data, data.resolveSibling("away"));
-            Files.createFile(data);
-            // The model ignores the error, and then the disk works again.
-            assertThrows(IOException.class, () -> out.write(new byte[16 << 20]));
+        cutShortAt("a");
+
+        Group a = cluster.group("a");
+        late("a").add("boom");
+        cluster.network.run(11_000);
+
+        String partial = read(partialFileOf(a));
+        assertTrue(partial.length() < 1 << 20);
+        assertEquals(!otherHangs, partial.contains("boom"));
+    }
+
+    private HistoryModel late(String node) {
+        return ((HistoryModel.NodeModel) cluster.group(node).get(Object.class)).now();
+    }
+
+    /** Nothing can be written to the data directory until the result is closed. */
+    private Closeable breakDisk(String node) throws IOException {
+        Path data = Files.createDirectories(
+                cluster.network.environment(node).dataDirectory().path());
+        Path away = Files.move(data, data.resolveSibling("away"));
+        Files.createFile(data);
+        return () -> {
             Files.delete(data);
             Files.move(away, data);
         };
+    }
 
+    /** The disk fails while the first model writes its state. The model ignores that, and the disk works again. */
+    private void cutShortAt(String node) {
+        cluster.history(node).prefix = out -> {
+            Closeable fault = breakDisk(node);
+            assertThrows(IOException.class, () -> out.write(new byte[16 << 20]));
+            fault.close();
+        };
+    }
+
+    @Test
+    void a_failed_member_saves_a_model_that_is_being_updated() throws IOException {
+        cluster.extraModels = List.of(AddedModelTest.LATE);
+        cluster.startAll("a");
         Group a = cluster.group("a");
-        ((HistoryModel.NodeModel) a.get(Object.class)).now().add("boom");
-        cluster.network.run(11_000);
+        CompletableFuture<?> row = late("a").add("late row");
+        cluster.network.await("the row", row::isDone);
+        assertTrue(cluster.replaced(ConsortNode.moduleRemoving(a, AddedModelTest.LATE)));
 
-        String partial = Files.readString(partialFileOf(a), StandardCharsets.ISO_8859_1);
-        assertTrue(partial.length() < 1 << 20);
-        assertEquals(!otherHangs, partial.contains("boom"));
+        cluster.history("a").add("boom");
+        cluster.network.await("the file", () -> !a.status().rescueFiles().isEmpty());
+
+        assertTrue(read(partialFileOf(a)).contains("late row"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_refresh_hands_over_what_a_failed_member_could_not_save(boolean modelHangs) throws IOException {
+        cluster.extraModels = List.of(AddedModelTest.LATE);
+        cluster.startAll("a");
+        cluster.submit("a", "before");
+        Group failed = cluster.group("a");
+        Closeable fault = breakDisk("a");
+        if (modelHangs) {
+            cluster.network.hold("a/consort-orders-rescue-" + AddedModelTest.LATE.name());
+        }
+        late("a").add("boom");
+        cluster.network.run(11_000);
+        assertTrue(failed.status().hasLastCopy());
+
+        cluster.nodes.get("a").suspend();
+        fault.close();
+        cluster.network.leftBehind =
+                ((HostedGroup) failed).context().environment().suspendedGroups();
+        Group next = cluster.start("a");
+
+        cluster.network.await("the file", () -> !next.status().rescueFiles().isEmpty());
+        assertTrue(read(next.status().rescueFiles().get(0)).contains("before"));
+    }
+
+    private static String read(Path file) throws IOException {
+        return Files.readString(file, StandardCharsets.ISO_8859_1);
     }
 
     private static Path partialFileOf(Group group) {
@@ -154,15 +216,12 @@ class ModelFailureTest {
     void a_failed_member_holds_on_to_its_state_until_the_disk_works() throws IOException {
         cluster.startAll("a");
         HostedGroup a = (HostedGroup) cluster.group("a");
-        Path data = a.context().environment().dataDirectory().path();
-        Files.createDirectories(data);
-        Files.move(data, data.resolveSibling("away"));
-        Files.createFile(data);
+        Closeable fault = breakDisk("a");
 
         cluster.history("a").add("boom");
         cluster.network.await(
                 "the failure", () -> a.state() == Group.State.LEFT && a.status().hasLastCopy());
-        Files.delete(data);
+        fault.close();
 
         cluster.network.await("the rescue file", () -> a.status().rescueFiles().size() == 1);
     }
@@ -195,7 +254,7 @@ class ModelFailureTest {
 
     private String rescuedAt(String node) throws IOException {
         assertEquals(1, backupsOf(node).size());
-        return Files.readString(backupsOf(node).get(0), StandardCharsets.ISO_8859_1);
+        return read(backupsOf(node).get(0));
     }
 
     @Test
@@ -212,16 +271,52 @@ class ModelFailureTest {
     }
 
     @Test
-    void a_member_that_yields_saves_the_models_that_can_write_their_state() throws IOException {
+    void a_refresh_does_not_take_the_state_from_a_file_that_is_about_to_be_written() throws IOException {
+        split();
+        cluster.network.hold("c/consort-orders-transfer");
+        cluster.network.heal();
+        cluster.network.await("c rejoins", () -> cluster.group("c").state() == Group.State.JOINING);
+        cluster.network.after(60_000 * TestNetwork.MILLI, () -> cluster.network.release("c/consort-orders-transfer"));
+
+        cluster.nodes.get("c").suspend();
+
+        assertTrue(rescuedAt("c").contains("only here"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"snapshot", "writeTo", "disk"})
+    void a_member_that_yields_saves_the_models_that_can_write_their_state(String failing) throws IOException {
+        cluster.network.heapBytes = 32 << 20;
         cluster.extraModels = List.of(AddedModelTest.LATE);
         split();
-        ((HistoryModel.NodeModel) cluster.group("c").get(Object.class)).now().isUnreadable = true;
+        CompletableFuture<?> row = late("c").add("late row");
+        cluster.network.await("the row", row::isDone);
+        switch (failing) {
+            case "snapshot" -> cluster.history("c").lacksClass = true;
+            case "writeTo" -> cluster.history("c").isUnreadable = true;
+            default -> cutShortAt("c");
+        }
 
         cluster.network.heal();
         cluster.awaitTogether("a", "b", "c");
 
-        assertTrue(Files.readString(partialFileOf(cluster.group("c")), StandardCharsets.ISO_8859_1)
-                .contains("only here"));
+        assertTrue(read(partialFileOf(cluster.group("c"))).contains("late row"));
+    }
+
+    @Test
+    void an_excluded_member_that_can_not_retain_one_model_saves_the_others() throws IOException {
+        cluster.extraModels = List.of(AddedModelTest.LATE);
+        cluster.startAll("a", "b", "c");
+        cluster.submit("c", "before");
+        late("c").lacksClass = true;
+
+        cluster.network.cutBoth("at-c", "at-a");
+        cluster.network.cutBoth("at-c", "at-b");
+        cluster.awaitTogether("a", "b");
+        cluster.network.heal();
+        cluster.awaitTogether("a", "b", "c");
+
+        assertTrue(read(partialFileOf(cluster.group("c"))).contains("before"));
     }
 
     @Test

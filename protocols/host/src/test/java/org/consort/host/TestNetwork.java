@@ -167,6 +167,9 @@ final class TestNetwork {
         return cuts.contains(from + ">" + to);
     }
 
+    /** What the nodes that start from now on find in {@link Environment#suspendedGroups}. */
+    Map<String, List<?>> leftBehind = Map.of();
+
     Environment environment(String node) {
         return new TestEnvironment(node);
     }
@@ -177,7 +180,7 @@ final class TestNetwork {
         private final boolean keeps = keepsFiles;
         private final long heap = heapBytes;
 
-        private final Map<String, List<?>> suspendedGroups = new HashMap<>();
+        private final Map<String, List<?>> suspendedGroups = new HashMap<>(leftBehind);
 
         TestEnvironment(String node) {
             this.node = node;

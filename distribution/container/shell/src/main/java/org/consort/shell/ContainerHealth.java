@@ -165,8 +165,10 @@ final class ContainerHealth {
                 }
             }
             status.rescueFiles()
-                    .forEach(file -> out.println(group.name() + ": " + file
-                            + " has state that the group may lack. Read it with 'consort log', then delete it"));
+                    .forEach(
+                            file -> out.println(
+                                    group.name() + ": " + file
+                                            + " has state that the group may lack. Read it with 'consort log', and restore or delete it"));
         }
     }
 

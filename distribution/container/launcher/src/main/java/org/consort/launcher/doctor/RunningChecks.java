@@ -72,7 +72,7 @@ final class RunningChecks {
                         file -> found.add(
                                 new Finding(
                                         file + " has state that group '" + group.get("group") + "' may lack",
-                                        "read it with 'consort log', then delete it; see 'Rescue files' in docs/operations/backup.md")));
+                                        "read it with 'consort log', and restore or delete it; see 'Rescue files' in docs/operations/backup.md")));
             }
         }
         return found;

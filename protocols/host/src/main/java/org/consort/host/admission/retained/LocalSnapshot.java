@@ -5,17 +5,20 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.consort.host.base.runtime.DataDirectory;
+import org.consort.host.base.runtime.Environment.TaskExecutor;
 import org.consort.host.base.runtime.Spool;
 import org.consort.host.base.wire.ViewCodec;
 import org.consort.host.kernel.log.GroupSnapshot;
@@ -34,6 +37,12 @@ import org.consort.spi.model.Snapshot;
  */
 public final class LocalSnapshot {
 
+    /** Learns that a model's state can't be written. Nobody can continue from the snapshot then. */
+    public interface FailureListener {
+        /** Called on the thread that has tried to write the model. */
+        void onFailure(LocalSnapshot copy, String model, Throwable cause);
+    }
+
     /** How much of all spools stays in memory. */
     private static final long MEMORY_BYTES = 1 << 23;
 
@@ -43,14 +52,17 @@ public final class LocalSnapshot {
     private final Executor transfer;
     private final DataDirectory directory;
     private final long fallbackBytes;
-    private final BiConsumer<LocalSnapshot, Throwable> failed;
+    private final FailureListener failed;
     private final List<String> names = new ArrayList<>();
 
     /** The snapshots that can be handed over. Guarded by this object. */
     private final Map<String, Snapshot> live = new LinkedHashMap<>();
 
-    /** Transfer executor. */
-    private final Map<String, Spool> spools = new HashMap<>();
+    /** The models that have written all of their state. */
+    private final Map<String, Spool> spools = new ConcurrentHashMap<>();
+
+    /** One for each model that is being spooled, or has been. Guarded by this object. */
+    private final List<CompletableFuture<Void>> writes = new ArrayList<>();
 
     /** The models whose bundles were missing. Their spools lack what these have buffered. Guarded by this object. */
     private final Map<String, ModelStandIn> standIns = new LinkedHashMap<>();
@@ -64,14 +76,13 @@ public final class LocalSnapshot {
      *
      * @param transfer the transfer executor
      * @param fallbackBytes how much of a model stays in memory if the disk fails, since this may be the only copy
-     * @param failed called on that executor if a model's state can't be written. The snapshot is useless then
      */
     public LocalSnapshot(
             GroupSnapshot.Head head,
             Executor transfer,
             DataDirectory directory,
             long fallbackBytes,
-            BiConsumer<LocalSnapshot, Throwable> failed) {
+            FailureListener failed) {
         this.head = head;
         this.transfer = transfer;
         this.directory = directory;
@@ -81,24 +92,61 @@ public final class LocalSnapshot {
 
     /** Takes the models' states as they are now. Group's thread. */
     public synchronized void take(StateMachineLookup models) {
-        List<StateMachineLookup.Model> enabled = models.enabled(VersionLevels.of(head));
-        memoryBytesEach = MEMORY_BYTES / Math.max(1, enabled.size());
-        for (StateMachineLookup.Model model : enabled) {
-            if (model.machine() instanceof ModelStandIn standIn) {
-                standIns.put(model.name(), standIn);
-                standIn.saved().ifPresent(saved -> add(model, saved));
+        for (StateMachineLookup.Model model : register(models)) {
+            Snapshot snapshot = snapshotOf(model);
+            if (model.machine().supportsHandover() && !(snapshot instanceof Refused)) {
+                live.put(model.name(), snapshot);
             } else {
-                add(model, model.snapshot());
+                spool(model.name(), snapshot, transfer);
             }
         }
     }
 
-    private void add(StateMachineLookup.Model model, Snapshot snapshot) {
-        names.add(model.name());
-        if (model.machine().supportsHandover()) {
-            live.put(model.name(), snapshot);
-        } else {
-            spool(model.name(), snapshot);
+    /**
+     * Like {@link #take} and {@link #spool}, but no model waits for another one. Group's thread.
+     *
+     * @param threads creates a thread for a model's name
+     */
+    public synchronized void takeInParallel(StateMachineLookup models, Function<String, TaskExecutor> threads) {
+        for (StateMachineLookup.Model model : register(models)) {
+            try (TaskExecutor thread = threads.apply(model.name())) {
+                spool(model.name(), snapshotOf(model), thread);
+            }
+        }
+    }
+
+    /** Notes which models belong to the state, and returns those that have started. */
+    private List<StateMachineLookup.Model> register(StateMachineLookup models) {
+        List<StateMachineLookup.Model> started = new ArrayList<>();
+        for (StateMachineLookup.Model model : models.enabled(VersionLevels.of(head))) {
+            if (model.machine() instanceof ModelStandIn standIn) {
+                standIns.put(model.name(), standIn);
+                if (standIn.saved().isEmpty()) {
+                    continue;
+                }
+            }
+            names.add(model.name());
+            started.add(model);
+        }
+        memoryBytesEach = MEMORY_BYTES / Math.max(1, started.size());
+        return started;
+    }
+
+    private static Snapshot snapshotOf(StateMachineLookup.Model model) {
+        try {
+            return model.machine() instanceof ModelStandIn standIn
+                    ? standIn.saved().orElseThrow()
+                    : model.snapshot();
+        } catch (RuntimeException | Error e) {
+            return new Refused(e);
+        }
+    }
+
+    /** Of a model that can't take a snapshot. It fails like one that can't be written, and the others are kept. */
+    private record Refused(Throwable cause) implements Snapshot {
+        @Override
+        public void writeTo(OutputStream out) throws IOException {
+            throw new IOException(cause);
         }
     }
 
@@ -120,11 +168,9 @@ public final class LocalSnapshot {
         return Optional.empty();
     }
 
-    /**
-     * The models that {@link #spooled} lacks, or has only from before their bundles went missing. Transfer executor.
-     */
-    public synchronized List<String> incompleteModels() {
-        return Stream.concat(standIns.keySet().stream(), names.stream().filter(name -> !spools.containsKey(name)))
+    /** The models that a result of {@link #spooled} lacks, or has only from before their bundles went missing. */
+    public synchronized List<String> incompleteModels(Map<String, Spool> spooled) {
+        return Stream.concat(standIns.keySet().stream(), names.stream().filter(name -> !spooled.containsKey(name)))
                 .distinct()
                 .toList();
     }
@@ -138,21 +184,31 @@ public final class LocalSnapshot {
      * model.
      */
     public synchronized void spool() {
-        live.forEach(this::spool);
+        live.forEach((name, snapshot) -> spool(name, snapshot, transfer));
         live.clear();
     }
 
-    private void spool(String name, Snapshot snapshot) {
-        transfer.execute(() -> {
-            Spool into = new Spool(directory, memoryBytesEach, fallbackBytes);
+    private void spool(String name, Snapshot snapshot, Executor thread) {
+        writes.add(CompletableFuture.runAsync(() -> write(name, snapshot), thread));
+    }
+
+    private void write(String name, Snapshot snapshot) {
+        Spool into = new Spool(directory, memoryBytesEach, fallbackBytes);
+        try {
             try (snapshot) {
                 snapshot.writeTo(into.output());
-                spools.put(name, into);
-            } catch (IOException | RuntimeException | Error e) {
-                into.discard();
-                failed.accept(this, e);
             }
-        });
+            into.checkWritten();
+            spools.put(name, into);
+        } catch (IOException | RuntimeException | Error e) {
+            into.discard();
+            failed.onFailure(this, name, e);
+        }
+    }
+
+    /** Completes when each model that is being spooled has finished or failed. */
+    public synchronized CompletableFuture<Void> whenSpooled() {
+        return CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new));
     }
 
     /**
@@ -216,7 +272,7 @@ public final class LocalSnapshot {
         return head;
     }
 
-    /** The states of the models that could be written, by name. Transfer executor, after {@link #spool}. */
+    /** The states of the models that have been written so far, by name. Transfer executor. */
     public Map<String, Spool> spooled() {
         return Map.copyOf(spools);
     }
@@ -234,32 +290,14 @@ public final class LocalSnapshot {
         notes.putInt(standIns.size());
         standIns.forEach((name, standIn) -> standIn.write(notes.putText(name)));
         Map<String, List<?>> models = new HashMap<>();
-        spools.forEach((name, spool) -> models.put(name, spool.detach()));
-        spools.clear();
+        spooled().keySet().forEach(name -> models.put(name, spools.remove(name).detach()));
         return List.of(headBytes.toByteArray(), notes.toBytes(), models);
-    }
-
-    /**
-     * Takes over spools.
-     *
-     * @param names all models of the group, including those without a spool
-     */
-    public static LocalSnapshot of(
-            GroupSnapshot.Head head,
-            Collection<String> names,
-            Map<String, Spool> models,
-            Executor transfer,
-            DataDirectory directory) {
-        LocalSnapshot copy = new LocalSnapshot(head, transfer, directory, 0, (same, never) -> {});
-        copy.names.addAll(names);
-        copy.spools.putAll(models);
-        return copy;
     }
 
     /** Takes over what {@link #detach} has returned. The result is {@linkplain #spool spooled}. */
     static LocalSnapshot attach(List<?> parts, Executor transfer, DataDirectory directory) throws IOException {
         GroupSnapshot.Head head = GroupSnapshot.readHead(new ByteArrayInputStream((byte[]) parts.get(0)));
-        LocalSnapshot copy = new LocalSnapshot(head, transfer, directory, 0, (same, never) -> {});
+        LocalSnapshot copy = new LocalSnapshot(head, transfer, directory, 0, (same, model, never) -> {});
         ByteReader notes = ByteReader.of((byte[]) parts.get(1));
         copy.names.addAll(ViewCodec.texts(notes));
         for (int left = notes.getInt(); left > 0; left--) {

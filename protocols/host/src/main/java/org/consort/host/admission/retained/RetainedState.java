@@ -69,16 +69,16 @@ public final class RetainedState {
     private AtomicBoolean distrusted = new AtomicBoolean();
 
     /** Whether the present state machines have continued from the copy, and so have newer state. */
-    private boolean isResumed;
+    private volatile boolean isResumed;
 
     /** Whether the copy is of a durable group whose protocol may be unable to read the log. */
     private volatile boolean isSpare;
 
     /** Whether the group has ordered no entry of a user. */
-    private boolean isEmpty;
+    private volatile boolean isEmpty;
 
-    /** Whether the copy is in a rescue file. */
-    private boolean isRescued;
+    /** Whether the copy is in a rescue file, or the next node has to put it there. */
+    private volatile boolean isRescued;
 
     private boolean wasSuspended;
 
@@ -178,8 +178,8 @@ public final class RetainedState {
                 take(of, false);
             }
         } catch (RuntimeException | Error e) {
-            // The member has to end, even if a model can't take a snapshot.
-            failed(copy, e);
+            // The member has to end, even without memory.
+            failed(copy, e.toString());
         }
     }
 
@@ -205,7 +205,11 @@ public final class RetainedState {
         close();
         isSpare = asSpare;
         LocalSnapshot taken = new LocalSnapshot(
-                of.head(), groupContext.executors().transfer(), directory(), fallbackBytes(), this::failed);
+                of.head(),
+                groupContext.executors().transfer(),
+                directory(),
+                fallbackBytes(),
+                (lost, model, cause) -> failed(lost, "model '" + model + "': " + cause));
         copy = taken;
         isRescued = false;
         position = of.isComplete() ? of.position() : LogPosition.NONE;
@@ -221,15 +225,19 @@ public final class RetainedState {
         return MemoryShare.STATE.of(groupContext.environment().heapBytes());
     }
 
-    private void failed(@Nullable LocalSnapshot lost, Throwable why) {
+    /** Nobody can continue from that copy, but it may be the only one of the other models. Any thread. */
+    private synchronized void failed(@Nullable LocalSnapshot lost, String why) {
         if (lost == copy) {
+            if (index != 0 && !isEmpty && !isResumed) {
+                save();
+            }
             isSpare = false;
             index = 0;
             position = LogPosition.NONE;
             LOG.warn(
                     "CONSORT-H305 group={} this node can't retain the group's state while it rejoins: {}",
                     groupContext.requestedSettings().name(),
-                    why.toString());
+                    why);
         }
     }
 
@@ -334,7 +342,7 @@ public final class RetainedState {
      * @param unsaved called on the transfer executor. Gives up the copies whose rescue files could not be written
      * @return completes on that executor
      */
-    public CompletableFuture<Void> suspend(Supplier<Set<LocalSnapshot>> unsaved) {
+    public synchronized CompletableFuture<Void> suspend(Supplier<Set<LocalSnapshot>> unsaved) {
         Optional<LocalSnapshot> kept = Optional.ofNullable(copy).filter(same -> index != 0 && !isEmpty);
         kept.ifPresent(LocalSnapshot::spool);
         kept.ifPresent(LocalSnapshot::retain);
@@ -343,6 +351,7 @@ public final class RetainedState {
                 .putLong(rank)
                 .putLong(digest)
                 .putLong(next);
+        isRescued = true;
         ViewCodec.texts(notes, List.copyOf(new TreeSet<>(others)));
         notes.putInt(tail.progress().size());
         tail.progress().forEach(notes::putLong);
@@ -477,7 +486,7 @@ public final class RetainedState {
     }
 
     /** Writes the copy to a rescue file, once. */
-    public void save() {
+    public synchronized void save() {
         LocalSnapshot from = copy;
         if (from != null && !isRescued) {
             isRescued = true;
@@ -502,7 +511,7 @@ public final class RetainedState {
         close();
     }
 
-    private void close() {
+    private synchronized void close() {
         LocalSnapshot old = copy;
         copy = null;
         isSpare = false;

@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.consort.host.kernel.context.GroupContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +43,18 @@ record SuspendedState(Optional<LocalSnapshot> retained, byte[] notes, Set<LocalS
             }
         }
         if (!copies.isEmpty()) {
-            groupContext.environment().suspendedGroups().put(group, List.of(FORMAT, notes, copies));
+            // A node that has joined again after a failure may still hold the failed member's state.
+            groupContext
+                    .environment()
+                    .suspendedGroups()
+                    .merge(
+                            group,
+                            List.of(FORMAT, notes, copies),
+                            (other, own) -> List.of(
+                                    FORMAT,
+                                    retained.isPresent() ? notes : other.get(1),
+                                    Stream.concat(((List<?>) other.get(2)).stream(), copies.stream())
+                                            .toList()));
         }
     }
 

@@ -10,38 +10,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consort.host.admission.retained.LocalSnapshot;
-import org.consort.host.base.runtime.DataDirectory;
 import org.consort.host.base.runtime.Disk;
 import org.consort.host.base.runtime.Environment;
-import org.consort.host.base.runtime.Environment.TaskExecutor;
 import org.consort.host.base.runtime.JvmDisk;
 import org.consort.host.base.runtime.Spool;
 import org.consort.host.kernel.context.GroupContext;
 import org.consort.host.kernel.log.GroupSnapshot;
-import org.consort.host.kernel.log.StateMachineLookup;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.spi.MemoryShare;
-import org.consort.spi.model.Snapshot;
 import org.consort.spi.protocol.Block;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Saves the state of a group in memory before this node gives it up, if no other copy may remain. A rescue file is a
- * {@link BackupFile}, and only an operator can decide to restore it. The methods capture the state on the group's
- * thread, and write it on the transfer executor.
+ * {@link BackupFile}, and only an operator can decide to restore it. Files are written on the transfer executor.
  */
 public final class StateRescue {
+    /** Tells the operator about a file. */
+    private interface Report {
+        void saved(Path file, List<String> incompleteModels);
+    }
+
     private static final Logger LOG = LoggerFactory.getLogger(StateRescue.class);
     private static final long RETRY_NANOS = 2_000_000_000L;
 
@@ -124,58 +120,27 @@ public final class StateRescue {
 
     /**
      * Saves a state that this node has retained, and that the group may lack. If that fails, holds on to the state and
-     * tries again.
+     * tries again. Any thread.
      */
     public void saveRetained(LocalSnapshot copy) {
         copy.spool();
         copy.retain();
-        written = CompletableFuture.runAsync(
-                () -> save(copy, file -> reportDivergence(copy, file)),
-                groupContext.executors().transfer());
-    }
-
-    private void reportDivergence(LocalSnapshot copy, Path file) {
-        groupContext.status().diverged(file, copy.head().lastIndex());
-        if (!copy.incompleteModels().isEmpty()) {
-            LOG.error(
-                    "CONSORT-H205 group={} {} is incomplete: the models {} could not write their state, or their bundles were missing",
-                    group,
-                    file,
-                    copy.incompleteModels());
-        }
-    }
-
-    /** Writes the file, as often as it takes, and then closes the copy. */
-    private void save(LocalSnapshot copy, Consumer<Path> onSaved) {
-        try {
-            Path file = write(copy);
-            if (pending.remove(copy) && pending.isEmpty()) {
-                groupContext.status().rescueFails(Optional.empty());
-                nonePending.complete(null);
+        // The transfer executor spools first. A suspension must not overtake the file, since it takes the spools.
+        saveAfter(CompletableFuture.completedFuture(null), copy, (file, incomplete) -> {
+            groupContext.status().diverged(file, copy.head().lastIndex());
+            if (!incomplete.isEmpty()) {
+                LOG.error(
+                        "CONSORT-H205 group={} {} is incomplete: the models {} could not write their state, or their bundles were missing",
+                        group,
+                        file,
+                        incomplete);
             }
-            onSaved.accept(file);
-        } catch (IOException | RuntimeException | Error e) {
-            if (pending.add(copy)) {
-                nonePending = nonePending.isDone() ? new CompletableFuture<>() : nonePending;
-                LOG.error("CONSORT-H205 group={} the state that this node gives up can't be saved", group, e);
-            }
-            groupContext
-                    .status()
-                    .rescueFails(Optional.of("this node holds state that the group may lack, and can't save it: "
-                            + e.getMessage() + ". Free some space, and don't stop the node"));
-            later(RETRY_NANOS, () -> {
-                if (pending.contains(copy)) {
-                    save(copy, onSaved);
-                }
-            });
-            return;
-        }
-        copy.close();
+        });
     }
 
     /**
      * Saves the state of a failing member. A model's bug strikes all members at the same entry, and the model may have
-     * applied a part of it.
+     * applied a part of it. Group's thread.
      */
     public void saveFailed(GroupState state) {
         GroupSnapshot.Head last = state.head();
@@ -188,96 +153,92 @@ public final class StateRescue {
                 last.vote(),
                 last.tables(),
                 last.partials());
-        Map<String, Snapshot> snapshots = new TreeMap<>();
-        Map<String, Throwable> omitted = new ConcurrentSkipListMap<>();
-        for (StateMachineLookup.Model model : state.machines().enabled(state.levels())) {
-            try {
-                snapshots.put(model.name(), model.machine().snapshot());
-            } catch (RuntimeException | Error e) {
-                omitted.put(model.name(), e);
-            }
-        }
-        LOG.info("group={} is saving the state of the failed member", group);
-        Map<String, CompletableFuture<Spool>> spools = new TreeMap<>();
-        snapshots.forEach((name, snapshot) -> spools.put(name, spool(name, snapshot, omitted)));
-        later(PATIENCE_NANOS, () -> writeFinished(head, spools, omitted));
-        written = CompletableFuture.allOf(spools.values().toArray(CompletableFuture<?>[]::new))
-                .thenRunAsync(
-                        () -> save(intact(head, spools, omitted), file -> reportFailure(file, omitted)),
-                        groupContext.executors().transfer());
-    }
-
-    /** Each model has its own thread, because the one that has thrown may hang, for example on a lock that it holds. */
-    private CompletableFuture<Spool> spool(String name, Snapshot snapshot, Map<String, Throwable> omitted) {
         Environment environment = groupContext.environment();
-        Spool spool = new Spool(
+        LocalSnapshot copy = new LocalSnapshot(
+                head,
+                groupContext.executors().transfer(),
                 environment.dataDirectory().unrestricted(),
-                Spool.MEMORY_LIMIT_BYTES,
-                MemoryShare.STATE.of(environment.heapBytes()));
-        try (TaskExecutor thread = environment.executor(group, "rescue-" + name)) {
-            return CompletableFuture.supplyAsync(
-                    () -> {
-                        try (snapshot) {
-                            snapshot.writeTo(spool.output());
-                            spool.checkWritten();
-                        } catch (IOException | RuntimeException | Error e) {
-                            spool.discard();
-                            omitted.put(name, e);
-                        }
-                        return spool;
-                    },
-                    thread);
-        }
+                MemoryShare.STATE.of(environment.heapBytes()),
+                (same, model, cause) ->
+                        LOG.error("CONSORT-H205 group={} model '{}' can't write its state", group, model, cause));
+        LOG.info("group={} is saving the state of the failed member", group);
+        // The model that has thrown may hang, for example on a lock that it holds.
+        copy.takeInParallel(state.machines(), model -> environment.executor(group, "rescue-" + model));
+        later(PATIENCE_NANOS, () -> saveFinishedModels(copy));
+        saveAfter(
+                copy.whenSpooled(),
+                copy,
+                (file, incomplete) -> LOG.warn(
+                        "CONSORT-H422 group={} the state of the failed member is saved in {}{}. If no member is left, see 'All members of a group in memory have failed' in docs/operations/backup.md",
+                        group,
+                        file,
+                        incomplete.isEmpty() ? "" : ", except for the models " + incomplete));
     }
 
-    /** The models that have written their state so far. The others must not cost them theirs. */
-    private LocalSnapshot intact(
-            GroupSnapshot.Head head, Map<String, CompletableFuture<Spool>> spools, Map<String, Throwable> omitted) {
-        Map<String, Spool> intact = new TreeMap<>();
-        spools.forEach((name, spool) -> {
-            Spool done = spool.getNow(null);
-            if (done != null && !omitted.containsKey(name)) {
-                intact.put(name, done);
-            }
-        });
-        Set<String> names = new TreeSet<>(spools.keySet());
-        names.addAll(omitted.keySet());
-        DataDirectory directory = groupContext.environment().dataDirectory().unrestricted();
-        return LocalSnapshot.of(head, names, intact, groupContext.executors().transfer(), directory);
-    }
-
-    /** Saves the models that are ready. If the others are only slow, a second file follows with all of them. */
-    private void writeFinished(
-            GroupSnapshot.Head head, Map<String, CompletableFuture<Spool>> spools, Map<String, Throwable> omitted) {
-        // Not closed, because the second file needs the same spools.
-        LocalSnapshot ready = intact(head, spools, omitted);
-        if (spools.values().stream().allMatch(CompletableFuture::isDone)) {
-            return;
-        }
-        try {
-            LOG.warn(
-                    "CONSORT-H424 group={} a part of the failed member's state is saved in {}. It lacks the models {}, which have failed or are still writing their state",
-                    group,
-                    write(ready),
-                    ready.incompleteModels());
-        } catch (IOException | RuntimeException | Error e) {
-            LOG.error("CONSORT-H423 group={} the state of the failed member can't be saved yet", group, e);
-            later(PATIENCE_NANOS, () -> writeFinished(head, spools, omitted));
-        }
-    }
-
-    private void reportFailure(Path file, Map<String, Throwable> omitted) {
-        LOG.warn(
-                "CONSORT-H422 group={} the state of the failed member is saved in {}{}. If no member is left, see 'All members of a group in memory have failed' in docs/operations/backup.md",
+    /** If the other models are only slow, a second file follows with all of them. */
+    private void saveFinishedModels(LocalSnapshot copy) {
+        Report report = (file, incomplete) -> LOG.warn(
+                "CONSORT-H424 group={} a part of the failed member's state is saved in {}. It lacks the models {}, which have failed or are still writing their state",
                 group,
                 file,
-                omitted.isEmpty() ? "" : ", without the models " + omitted);
+                incomplete);
+        if (!copy.whenSpooled().isDone() && !tryToSave(copy, report)) {
+            retry(copy, () -> saveFinishedModels(copy));
+        }
     }
 
-    /** The file appears atomically, and never replaces another one. Its name says if it lacks a model. */
-    private Path write(LocalSnapshot copy) throws IOException {
-        GroupSnapshot.Head head = copy.head();
-        String suffix = copy.incompleteModels().isEmpty() ? "" : ".partial";
+    private synchronized void saveAfter(CompletableFuture<Void> ready, LocalSnapshot copy, Report report) {
+        written = CompletableFuture.allOf(
+                written,
+                ready.thenRunAsync(
+                        () -> saveAndClose(copy, report),
+                        groupContext.executors().transfer()));
+    }
+
+    private void saveAndClose(LocalSnapshot copy, Report report) {
+        if (tryToSave(copy, report)) {
+            copy.close();
+        } else {
+            retry(copy, () -> saveAndClose(copy, report));
+        }
+    }
+
+    private void retry(LocalSnapshot copy, Runnable attempt) {
+        later(RETRY_NANOS, () -> {
+            if (pending.contains(copy)) {
+                attempt.run();
+            }
+        });
+    }
+
+    /** If this returns false, the copy is pending. */
+    private boolean tryToSave(LocalSnapshot copy, Report report) {
+        try {
+            Map<String, Spool> models = copy.spooled();
+            List<String> incomplete = copy.incompleteModels(models);
+            Path file = write(copy.head(), models, incomplete.isEmpty());
+            if (pending.remove(copy) && pending.isEmpty()) {
+                groupContext.status().rescueFails(Optional.empty());
+                nonePending.complete(null);
+            }
+            report.saved(file, incomplete);
+            return true;
+        } catch (IOException | RuntimeException | Error e) {
+            if (pending.add(copy)) {
+                nonePending = nonePending.isDone() ? new CompletableFuture<>() : nonePending;
+                LOG.error("CONSORT-H205 group={} the state that this node gives up can't be saved", group, e);
+            }
+            groupContext
+                    .status()
+                    .rescueFails(Optional.of("this node holds state that the group may lack, and can't save it: "
+                            + e.getMessage() + ". Free some space, and don't stop the node"));
+            return false;
+        }
+    }
+
+    /** The file appears atomically, and never replaces another one. */
+    private Path write(GroupSnapshot.Head head, Map<String, Spool> models, boolean isComplete) throws IOException {
+        String suffix = isComplete ? "" : ".partial";
         Path directory = groupContext.environment().dataDirectory().path();
         String name = "rescue-" + group + "-" + Long.toHexString(head.view().line()) + "-" + head.lastIndex() + suffix;
         Path file = directory.resolve(name + ".backup");
@@ -289,7 +250,7 @@ public final class StateRescue {
             try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
                 BackupFile.write(
                         group,
-                        GroupSnapshot.ofSpools(head, copy.spooled())::writeTo,
+                        GroupSnapshot.ofSpools(head, models)::writeTo,
                         List.of(),
                         Channels.newOutputStream(channel));
                 channel.force(true);
