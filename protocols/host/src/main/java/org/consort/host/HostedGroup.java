@@ -73,6 +73,9 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     private static final long RETRY_NANOS = 100_000_000L;
 
+    /** If a model hangs, the others are handed over before the closing node stops waiting. */
+    private static final long RESCUE_NANOS = ConsortNode.SAVE_NANOS * 9 / 10;
+
     private final GroupContext groupContext;
     private final GroupStatus status;
     private final RetainedState retained;
@@ -298,9 +301,6 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
                             .completeExceptionally(new NotExecutedException(
                                     Outcome.Reason.NOT_A_MEMBER, "group " + name() + ": " + why));
                     left.complete(null);
-                    if (request() != Request.NONE) {
-                        rescue.written().thenRun(rescue::giveUp);
-                    }
                     // A node that has failed keeps trying to write its rescue file.
                     rescue.settled().thenRun(groupContext.executors()::close);
                 }));
@@ -336,9 +336,9 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         return Objects.requireNonNull(request.get());
     }
 
-    /** Completes when the state that this node has saved so far is on disk, or the failure is logged. */
+    /** Completes when the state that this node has saved so far is on disk, handed over, or given up. */
     CompletableFuture<Void> written() {
-        return CompletableFuture.allOf(saved, rescue.written());
+        return CompletableFuture.allOf(saved, request() == Request.SUSPEND ? rescue.settled() : rescue.written());
     }
 
     @Override
@@ -591,16 +591,11 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     /** See {@link ConsortNode#suspend(Group)}. */
     CompletableFuture<Void> suspend() {
-        if (status.state() == State.LEFT && !rescue.settled().isDone()) {
-            // Once the file is written, the executors are closed, and this task may never run.
-            retained.suspend(rescue::takePending).thenRun(rescue::giveUp);
-            return CompletableFuture.allOf(left, rescue.settled());
-        }
         grace.begin().thenRun(() -> {
             stop(Request.SUSPEND, LocalMember::leave);
             updates.endIfUnableToLeave();
         });
-        return left.copy();
+        return left.thenCompose(done -> rescue.settled());
     }
 
     /** Leaves, but does not wait for callbacks: one of them may be the caller of {@link System#exit}. */
@@ -617,12 +612,25 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         });
     }
 
+    /** Each rescue file gets one attempt. What is still not on disk then goes to the next node, or is given up. */
+    private void endRescue() {
+        if (rescue.settled().isDone()) {
+            return;
+        }
+        CompletableFuture<Void> tried = rescue.written().copy();
+        Registration limit = groupContext.environment().after(RESCUE_NANOS, () -> tried.complete(null));
+        tried.thenRun(limit::close);
+        // Once the file is written, the executors are closed, and the handover may never run.
+        (request() == Request.SUSPEND ? tried.thenCompose(done -> retained.handOver(rescue::takePending)) : tried)
+                .thenRun(rescue::giveUp);
+    }
+
     private CompletableFuture<Void> stop(Request asked, Consumer<LocalMember> how) {
+        request.compareAndSet(Request.NONE, asked);
+        left.thenRun(this::endRescue);
         if (left.isDone()) {
-            rescue.giveUp();
             return left.copy();
         }
-        request.compareAndSet(Request.NONE, asked);
         LocalMember of = local;
         if (of != null) {
             of.context().execute(() -> how.accept(of));

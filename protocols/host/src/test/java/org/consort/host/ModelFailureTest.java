@@ -201,6 +201,31 @@ class ModelFailureTest {
         assertTrue(read(next.status().rescueFiles().get(0)).contains("before"));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1_000, 11_000})
+    void a_refresh_waits_for_a_slow_model_and_hands_over_the_whole_state(int afterMillis) throws IOException {
+        cluster.extraModels = List.of(AddedModelTest.LATE);
+        cluster.startAll("a");
+        cluster.submit("a", "before");
+        HostedGroup failed = (HostedGroup) cluster.group("a");
+        Closeable fault = breakDisk("a");
+        String thread = "a/consort-orders-rescue-" + AddedModelTest.LATE.name();
+        cluster.network.hold(thread);
+        late("a").add("boom");
+        cluster.network.run(afterMillis);
+        cluster.network.after(2_000 * TestNetwork.MILLI, () -> cluster.network.release(thread));
+        long begin = cluster.network.nowNanos();
+
+        cluster.nodes.get("a").suspend();
+
+        assertTrue(cluster.network.nowNanos() - begin < 3_000 * TestNetwork.MILLI);
+        fault.close();
+        cluster.network.leftBehind = failed.context().environment().suspendedGroups();
+        Group next = cluster.start("a");
+        cluster.network.await("the file", () -> !next.status().rescueFiles().isEmpty());
+        assertTrue(rescuedAt("a").contains("before") && rescuedAt("a").contains("boom"));
+    }
+
     private static String read(Path file) throws IOException {
         return Files.readString(file, StandardCharsets.ISO_8859_1);
     }

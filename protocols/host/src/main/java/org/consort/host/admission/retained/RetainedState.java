@@ -368,6 +368,13 @@ public final class RetainedState {
                 groupContext.executors().transfer());
     }
 
+    /** Like {@link #suspend}, but only for the copies whose rescue files could not be written. Any thread. */
+    public CompletableFuture<Void> handOver(Supplier<Set<LocalSnapshot>> unsaved) {
+        return CompletableFuture.runAsync(
+                () -> new SuspendedState(Optional.empty(), new byte[0], unsaved.get()).put(groupContext),
+                groupContext.executors().transfer());
+    }
+
     /**
      * Takes over what a suspended node has left. Call it before the first member starts.
      *

@@ -43,7 +43,7 @@ record SuspendedState(Optional<LocalSnapshot> retained, byte[] notes, Set<LocalS
             }
         }
         if (!copies.isEmpty()) {
-            // A node that has joined again after a failure may still hold the failed member's state.
+            // The state of a failed member comes separately, since it may take longer to write.
             groupContext
                     .environment()
                     .suspendedGroups()
