@@ -290,7 +290,8 @@ public final class LocalSnapshot {
         notes.putInt(standIns.size());
         standIns.forEach((name, standIn) -> standIn.write(notes.putText(name)));
         Map<String, List<?>> models = new HashMap<>();
-        spooled().keySet().forEach(name -> models.put(name, spools.remove(name).detach()));
+        spooled().forEach((name, spool) -> models.put(name, spool.detach()));
+        spools.keySet().removeAll(models.keySet());
         return List.of(headBytes.toByteArray(), notes.toBytes(), models);
     }
 
