@@ -49,17 +49,23 @@ class ContainerProcessTest {
             Files.writeString(other.resolve("run/consort.pid"), pid + "\n");
             assertEquals(Optional.empty(), ContainerProcess.in(other), "it works in another home");
 
+            // Until then, the parent is a shell, which would reap the child.
+            awaitStatus(parent.pid(), "Name:\tsleep");
             parent.getOutputStream().close();
-            assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
-                while (!Files.readString(Path.of("/proc/" + pid + "/status")).contains("Z (zombie)")) {
-                    Thread.onSpinWait();
-                }
-            });
+            awaitStatus(pid, "Z (zombie)");
 
             assertTrue(ProcessHandle.of(pid).isPresent());
             assertEquals(Optional.empty(), ContainerProcess.in(home));
         } finally {
             parent.destroyForcibly().waitFor();
         }
+    }
+
+    private static void awaitStatus(long pid, String text) {
+        assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
+            while (!Files.readString(Path.of("/proc/" + pid + "/status")).contains(text)) {
+                Thread.onSpinWait();
+            }
+        });
     }
 }
