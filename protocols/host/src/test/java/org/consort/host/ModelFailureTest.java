@@ -169,8 +169,13 @@ class ModelFailureTest {
         CompletableFuture<?> row = late("a").add("late row");
         cluster.network.await("the row", row::isDone);
         assertTrue(cluster.replaced(ConsortNode.moduleRemoving(a, AddedModelTest.LATE)));
+        // The update's copy of the state ends with the member, and a new thread may start later than that.
+        String thread = "a/consort-orders-rescue-" + AddedModelTest.LATE.name();
+        cluster.network.hold(thread);
 
         cluster.history("a").add("boom");
+        cluster.network.run(100);
+        cluster.network.release(thread);
         cluster.network.await("the file", () -> !a.status().rescueFiles().isEmpty());
 
         assertTrue(read(partialFileOf(a)).contains("late row"));

@@ -109,8 +109,13 @@ public final class LocalSnapshot {
      */
     public synchronized void takeInParallel(StateMachineLookup models, Function<String, TaskExecutor> threads) {
         for (StateMachineLookup.Model model : register(models)) {
-            try (TaskExecutor thread = threads.apply(model.name())) {
-                spool(model.name(), snapshotOf(model), thread);
+            if (model.machine() instanceof ModelStandIn) {
+                // Its state is written and discarded on the transfer executor.
+                spool(model.name(), snapshotOf(model), transfer);
+            } else {
+                try (TaskExecutor thread = threads.apply(model.name())) {
+                    spool(model.name(), snapshotOf(model), thread);
+                }
             }
         }
     }

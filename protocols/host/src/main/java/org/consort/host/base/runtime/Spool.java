@@ -32,6 +32,7 @@ public final class Spool extends OutputStream {
     private int used;
     private long flushed;
     private @Nullable IOException failure;
+    private boolean isClosed;
 
     /** Creates an empty spool; if it needs a file, that is in this directory. */
     public Spool(DataDirectory directory) {
@@ -169,8 +170,12 @@ public final class Spool extends OutputStream {
      * Reads from an offset.
      *
      * @return at least one byte, at most this many; empty at the end
+     * @throws IOException also if this spool is closed
      */
     public byte[] read(long offset, int most) throws IOException {
+        if (isClosed) {
+            throw new IOException("the spool is closed");
+        }
         long memory = (long) pieces.size() * PIECE_BYTES;
         int wanted = (int) Math.min(most, length() - offset);
         if (wanted <= 0) {
@@ -260,6 +265,7 @@ public final class Spool extends OutputStream {
     /** Releases memory and file. */
     @Override
     public void close() throws IOException {
+        isClosed = true;
         pieces.clear();
         open = new byte[0];
         FileChannel opened = file;
