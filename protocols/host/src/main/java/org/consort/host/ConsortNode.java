@@ -413,11 +413,6 @@ public final class ConsortNode implements Node {
 
     /** Closes this node, and {@linkplain #suspend(Group) suspends} its groups. */
     public void suspend() {
-        synchronized (groups) {
-            for (HostedGroup failed : unsaved) {
-                rescueFiles = CompletableFuture.allOf(rescueFiles, failed.suspend());
-            }
-        }
         close(HostedGroup::suspend);
     }
 
@@ -447,9 +442,19 @@ public final class ConsortNode implements Node {
         long limitNanos = CLOSE_NANOS;
         boolean isInCallback = false;
         List<HostedGroup> joined;
+        List<HostedGroup> failed;
         synchronized (groups) {
             closed = true;
             joined = List.copyOf(groups.values());
+            failed = List.copyOf(unsaved);
+            for (HostedGroup group : failed) {
+                rescueFiles =
+                        CompletableFuture.allOf(rescueFiles, group.rescue().settled());
+            }
+        }
+        for (HostedGroup group : failed) {
+            // Only its rescue files are awaited: its callback thread may be blocked.
+            var unused = end.apply(group);
         }
         for (HostedGroup group : joined) {
             isInCallback |= group.isInCallback();

@@ -279,7 +279,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         status.state(State.LEFT, why);
         if (request() == Request.SUSPEND) {
             // Also waits for a log's first snapshot.
-            saved = retained.suspend(rescue::takePending);
+            saved = retained.suspend(rescue::takeSpooled);
         }
         retained.discard();
         groupContext.memory().close();
@@ -627,7 +627,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     private CompletableFuture<Void> stop(Request asked, Consumer<LocalMember> how) {
         request.compareAndSet(Request.NONE, asked);
-        left.thenRun(this::endRescue);
+        filesClosed.thenRun(this::endRescue);
         if (left.isDone()) {
             return left.copy();
         }

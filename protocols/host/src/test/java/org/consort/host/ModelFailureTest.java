@@ -231,6 +231,64 @@ class ModelFailureTest {
         assertTrue(rescuedAt("a").contains("before") && rescuedAt("a").contains("boom"));
     }
 
+    @Test
+    void a_refresh_waits_for_a_slow_model_of_a_member_that_is_rejoining() throws IOException {
+        cluster.extraModels = List.of(AddedModelTest.LATE);
+        split();
+        CompletableFuture<?> row = late("b").add("late row");
+        cluster.network.await("the row", row::isDone);
+        HostedGroup ejected = (HostedGroup) cluster.group("b");
+        Closeable fault = breakDisk("b");
+        String thread = "b/consort-orders-rescue-" + AddedModelTest.LATE.name();
+        cluster.network.hold(thread);
+        cluster.history("a").add("eject b");
+        cluster.network.run(11_000);
+        cluster.network.after(2_000 * TestNetwork.MILLI, () -> cluster.network.release(thread));
+
+        cluster.nodes.get("b").suspend();
+
+        fault.close();
+        cluster.network.leftBehind = ejected.context().environment().suspendedGroups();
+        Group next = cluster.start("b");
+        cluster.network.await("the file", () -> !next.status().rescueFiles().isEmpty());
+        assertTrue(rescuedAt("b").contains("there") && rescuedAt("b").contains("late row"));
+    }
+
+    @Test
+    void a_blocked_listener_does_not_delay_the_handover_of_a_failed_member() throws IOException {
+        cluster.startAll("a");
+        cluster.submit("a", "before");
+        HostedGroup failed = (HostedGroup) cluster.group("a");
+        Closeable fault = breakDisk("a");
+        cluster.network.hold("a/consort-orders-callbacks");
+        cluster.history("a").add("boom");
+        cluster.network.run(1_000);
+        long begin = cluster.network.nowNanos();
+
+        cluster.nodes.get("a").suspend();
+
+        assertTrue(cluster.network.nowNanos() - begin < 1_000 * TestNetwork.MILLI);
+        fault.close();
+        cluster.network.leftBehind = failed.context().environment().suspendedGroups();
+        Group next = cluster.start("a");
+        cluster.network.await("the file", () -> !next.status().rescueFiles().isEmpty());
+        assertTrue(rescuedAt("a").contains("before"));
+    }
+
+    @Test
+    void a_closing_node_ends_the_rescue_that_a_failed_member_could_not_finish() throws IOException {
+        cluster.startAll("a");
+        Group failed = cluster.group("a");
+        breakDisk("a");
+        cluster.history("a").add("boom");
+        cluster.network.run(1_000);
+        assertTrue(failed.status().hasLastCopy());
+
+        cluster.nodes.get("a").close();
+
+        assertFalse(failed.status().hasLastCopy());
+    }
+
     private static String read(Path file) throws IOException {
         return Files.readString(file, StandardCharsets.ISO_8859_1);
     }

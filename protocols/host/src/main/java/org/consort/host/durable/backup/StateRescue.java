@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,6 +81,14 @@ public final class StateRescue {
     public Set<LocalSnapshot> takePending() {
         Set<LocalSnapshot> taken = Set.copyOf(pending);
         pending.clear();
+        return taken;
+    }
+
+    /** Like {@link #takePending}, but keeps the copies whose models are still writing their state. */
+    public Set<LocalSnapshot> takeSpooled() {
+        Set<LocalSnapshot> taken = new HashSet<>(pending);
+        taken.removeIf(copy -> !copy.whenSpooled().isDone());
+        pending.removeAll(taken);
         return taken;
     }
 
