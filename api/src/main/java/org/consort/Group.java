@@ -65,6 +65,11 @@ public interface Group extends Messenger {
             DISK_FAILING,
             /** A model distrusts this node's state, but no other member has one. */
             STATE_DISTRUSTED,
+            /**
+             * A part of a model, such as the replica of a service, can't serve at this node. The node is not
+             * {@linkplain Status#isReady ready}.
+             */
+            MODEL_FAILED,
             /** Another group with this name is in reach, or a node whose log has diverged from that of this node. */
             OTHER_GROUP,
             /** This node can't send its state to joiners. */
@@ -72,18 +77,36 @@ public interface Group extends Messenger {
             /** A model refuses requests at this node, because its bundle is being replaced. */
             MODEL_MISSING,
             /**
+             * A part of a model does not serve yet, for example because it is loading its state. The node is not
+             * {@linkplain Status#isReady ready}.
+             */
+            MODEL_STARTING,
+            /**
              * A callback blocks at this node, or submissions wait for the callbacks of some member. The message names
              * it.
              */
             SLOW_CALLBACKS,
             /** Writes are slowed down until a joiner has caught up, or a snapshot is written. */
             WRITES_THROTTLED,
+            /** A part of a model serves, but an operator has to act. The node is still ready. */
+            MODEL_DEGRADED,
             /** This node is configured with another policy than the group has. */
             POLICY_DIFFERS,
             /** A voter is not in the view. */
             VOTER_MISSING,
-            /** The state takes at least 90 % of the memory budget. The message names the node that limits it. */
-            STORE_NEARLY_FULL
+            /**
+             * The state takes at least 90 % of the memory budget, or a model is close to its own limit. The message
+             * names the node or the model.
+             */
+            STORE_NEARLY_FULL;
+
+            /** Whether a model may raise this kind. Only the host raises the other kinds. */
+            public boolean isRaisedByModels() {
+                return this == MODEL_FAILED
+                        || this == MODEL_STARTING
+                        || this == MODEL_DEGRADED
+                        || this == STORE_NEARLY_FULL;
+            }
         }
     }
 
@@ -141,6 +164,16 @@ public interface Group extends Messenger {
         /** Whether there is a condition of this kind. */
         public boolean has(Condition.Kind kind) {
             return conditions.stream().anyMatch(condition -> condition.kind() == kind);
+        }
+
+        /** Whether no part of a model has failed or is still starting at this node, whatever the node's state is. */
+        public boolean areModelsReady() {
+            return !has(Condition.Kind.MODEL_FAILED) && !has(Condition.Kind.MODEL_STARTING);
+        }
+
+        /** Whether this node is active, and {@linkplain #areModelsReady its models are ready}. It may have warnings. */
+        public boolean isReady() {
+            return state == State.ACTIVE && areModelsReady();
         }
 
         /** Whether this node is active, and has nothing to report. */

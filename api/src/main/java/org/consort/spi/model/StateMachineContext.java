@@ -140,4 +140,31 @@ public interface StateMachineContext {
      * @return false if this incarnation has ended
      */
     boolean eject(MemberId member, String why);
+
+    /**
+     * Reports a condition of this model at this node. It is in {@link Group#status} when the call returns, so a
+     * condition that is raised in the first {@link StateMachine#viewChanged} is there before the node is active. Of
+     * many conditions of one kind, the status has the first three, and a fourth that counts the others.
+     *
+     * <p>The condition lasts until it is {@linkplain #clear cleared}, or until this state machine ends with its
+     * incarnation or with an update of the model's bundle. The next state machine has to raise it again. The host logs
+     * the condition when it is raised and when its kind changes, but not when only its message changes. Raising the
+     * same condition again is cheap. Conditions are local, and must not affect the replicated state.
+     *
+     * @param key names the part that the condition is about, and is private to this model. Raising a key again replaces
+     *     its condition. The model has to bound the number of its keys
+     * @param condition its message is shown without the key, so it has to name the part
+     * @throws IllegalArgumentException unless {@linkplain Group.Condition.Kind#isRaisedByModels models may raise} the
+     *     condition's kind
+     */
+    void raise(String key, Group.Condition condition);
+
+    /**
+     * Like {@link #raise(String, Group.Condition)}, and logs the stack trace of the cause with the condition. The host
+     * keeps no reference to the cause.
+     */
+    void raise(String key, Group.Condition condition, Throwable cause);
+
+    /** Ends the condition with this key, and logs that. Does nothing if the key is not raised. */
+    void clear(String key);
 }

@@ -88,4 +88,19 @@ abstract class ForwardingContext implements StateMachineContext {
     public boolean eject(MemberId member, String why) {
         return context.eject(member, why);
     }
+
+    @Override
+    public void raise(String key, Group.Condition condition) {
+        context.raise(key, condition);
+    }
+
+    @Override
+    public void raise(String key, Group.Condition condition, Throwable cause) {
+        context.raise(key, condition, cause);
+    }
+
+    @Override
+    public void clear(String key) {
+        context.clear(key);
+    }
 }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.consort.Delivery;
 import org.consort.Group;
 import org.consort.Member;
@@ -39,6 +40,8 @@ final class HistoryModel implements StateMachine {
 
         /** How many snapshots were written, by all machines. */
         int written;
+
+        Consumer<StateMachineContext> atFirstView = context -> {};
 
         boolean supportsHandover;
         boolean closesStream;
@@ -198,6 +201,9 @@ final class HistoryModel implements StateMachine {
     public void viewChanged(View view) {
         decode("viewChanged");
         views.add(view);
+        if (views.size() == 1) {
+            node.atFirstView.accept(context);
+        }
     }
 
     @Override

@@ -32,8 +32,10 @@ final class ContainerHealth {
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** A node has started well in spite of these. */
-    private static final Set<Group.Condition.Kind> OF_GROUP =
-            Set.of(Group.Condition.Kind.VOTER_MISSING, Group.Condition.Kind.STORE_NEARLY_FULL);
+    private static final Set<Group.Condition.Kind> TOLERATED_AT_START = Set.of(
+            Group.Condition.Kind.MODEL_DEGRADED,
+            Group.Condition.Kind.VOTER_MISSING,
+            Group.Condition.Kind.STORE_NEARLY_FULL);
 
     private final Supplier<List<Group>> groups;
     private final Supplier<List<Problems.Problem>> problems;
@@ -96,7 +98,8 @@ final class ContainerHealth {
     private boolean isHealthy(Group group) {
         Group.Status status = group.status();
         return status.state() == Group.State.ACTIVE
-                && status.conditions().stream().allMatch(condition -> isLocal && OF_GROUP.contains(condition.kind()));
+                && status.conditions().stream()
+                        .allMatch(condition -> isLocal && TOLERATED_AT_START.contains(condition.kind()));
     }
 
     /** Something has to be corrected, and no group is on its way. */

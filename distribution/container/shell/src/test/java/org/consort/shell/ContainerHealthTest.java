@@ -71,6 +71,34 @@ class ContainerHealthTest {
         assertEquals(Duration.ofSeconds(seconds), Duration.ofNanos(now.get()));
     }
 
+    @ParameterizedTest
+    @CsvSource({"MODEL_FAILED, false", "MODEL_STARTING, false", "MODEL_DEGRADED, true"})
+    void a_node_has_started_only_when_its_models_serve(Group.Condition.Kind kind, boolean hasStarted)
+            throws InterruptedException {
+        Group.Status status = new Group.Status(
+                Group.State.ACTIVE,
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                List.of(new Group.Condition(kind, "planted")),
+                false,
+                List.of(),
+                Duration.ZERO,
+                Duration.ZERO);
+        Group group = proxy(Group.class, (self, method, arguments) -> switch (method.getName()) {
+            case "state" -> status.state();
+            case "status" -> status;
+            default -> "";
+        });
+
+        ContainerHealth health = new ContainerHealth(() -> List.of(group), List::of, () -> false)
+                .local(true)
+                .await(Duration.ZERO, System::nanoTime, new PrintStream(OutputStream.nullOutputStream()));
+
+        assertEquals(hasStarted, health.isGood());
+    }
+
     private static <T> T proxy(Class<T> type, InvocationHandler handler) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }

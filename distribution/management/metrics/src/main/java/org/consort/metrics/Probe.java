@@ -27,7 +27,7 @@ enum Probe {
             }
         }
     },
-    /** Whether the node is in all configured groups, none of them is blocked, and it runs their features. */
+    /** Whether the node is in all configured groups, none of them is blocked, and their models and features run. */
     READY {
         @Override
         void collectFaults(MonitoredNode node, List<String> faults) {
@@ -37,8 +37,12 @@ enum Probe {
             }
             for (Group group : node.groups()) {
                 missing.remove(group.name());
-                if (group.state() != Group.State.ACTIVE) {
-                    faults.add("group '" + group.name() + "' is " + group.state());
+                Group.Status status = group.status();
+                if (status.state() != Group.State.ACTIVE) {
+                    faults.add("group '" + group.name() + "' is " + status.state());
+                } else if (!status.isReady()) {
+                    faults.add("a model of group '" + group.name() + "' "
+                            + (status.has(Group.Condition.Kind.MODEL_FAILED) ? "has failed" : "is starting"));
                 } else if (!node.featureReaders().isEmpty() && lacksFeatures(group)) {
                     faults.add("the features of group '" + group.name() + "' are not running");
                 }
@@ -61,7 +65,7 @@ enum Probe {
                 } else if (status.state() == Group.State.ACTIVE && status.has(Group.Condition.Kind.VOTER_MISSING)) {
                     faults.add("group '" + group.name() + "' is missing a voter; further failures that it can bear: "
                             + status.failureTolerance());
-                } else if (status.state() == Group.State.ACTIVE && !status.isHealthy()) {
+                } else if (status.isReady() && !status.isHealthy()) {
                     faults.add("group '" + group.name() + "' is ACTIVE with a warning");
                 }
             }

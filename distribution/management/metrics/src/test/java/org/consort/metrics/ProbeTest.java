@@ -3,12 +3,15 @@ package org.consort.metrics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.felix.hc.api.Result;
+import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.control.Change;
 import org.consort.control.Control;
@@ -18,6 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ProbeTest {
 
@@ -53,6 +58,27 @@ class ProbeTest {
         single.watched.groups().clear();
         assertEquals(List.of("group 'orders' is not open"), faults(Probe.READY));
         assertEquals(Result.Status.TEMPORARILY_UNAVAILABLE, check(Probe.READY));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            quoteCharacter = '"',
+            value = {
+                "MODEL_FAILED, false, a model of group 'orders' has failed",
+                "MODEL_STARTING, false, a model of group 'orders' is starting",
+                "MODEL_DEGRADED, true, group 'orders' is ACTIVE with a warning"
+            })
+    void a_condition_of_a_model_fails_the_probes_for_its_kind(
+            Group.Condition.Kind kind, boolean isReady, String fault) {
+        Group.Status status =
+                single.group.status().withState(Group.State.ACTIVE, List.of(new Group.Condition(kind, "planted")));
+        InvocationHandler withCondition = (self, method, arguments) ->
+                method.getName().equals("status") ? status : method.invoke(single.group, arguments);
+        single.watched.groups().set(0, (Group)
+                Proxy.newProxyInstance(Group.class.getClassLoader(), new Class<?>[] {Group.class}, withCondition));
+
+        assertEquals(isReady ? List.of() : List.of(fault), faults(Probe.READY));
+        assertTrue(faults(Probe.HEALTHY).contains(fault));
     }
 
     @Test

@@ -109,10 +109,10 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
         } else if (path.equals("/readyz")) {
             probe(
                     call,
-                    store.isJoining()
+                    store.isJoining() || !store.group().status().areModelsReady()
                             ? CompletableFuture.completedFuture(false)
                             : isHealthy(hasParameter(request, "exclude", "linearizable_read")),
-                    "this node is joining, or can't reach a majority");
+                    "this node is joining, can't reach a majority, or has a model that does not serve");
         } else if (path.equals("/metrics")) {
             call.respond(
                     HttpResponseStatus.OK,

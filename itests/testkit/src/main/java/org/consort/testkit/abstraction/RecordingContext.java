@@ -4,7 +4,12 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.consort.Delivery;
@@ -29,6 +34,8 @@ public class RecordingContext implements StateMachineContext {
     private final List<MemberId> ejected = new ArrayList<>();
     private final List<CompletableFuture<Outcome<ByteBuffer>>> open = new ArrayList<>();
     private final List<Consumer<Outcome<Receipt>>> readers = new ArrayList<>();
+    private final Map<String, Group.Condition> conditions = new ConcurrentSkipListMap<>();
+    private final Map<String, Throwable> causes = new ConcurrentHashMap<>();
     private boolean over;
     private final List<ByteBuffer> refused = new ArrayList<>();
     private long nanos;
@@ -46,6 +53,8 @@ public class RecordingContext implements StateMachineContext {
         over = true;
         tasks.clear();
         alarms.clear();
+        conditions.clear();
+        causes.clear();
         open.forEach(outcome -> callback(() -> outcome.complete(new Outcome.Unknown<>("member has ended"))));
         open.clear();
         readers.forEach(
@@ -98,6 +107,45 @@ public class RecordingContext implements StateMachineContext {
     /** The members that the machine asked to remove from the group. */
     public List<MemberId> ejected() {
         return List.copyOf(ejected);
+    }
+
+    /** The conditions that are raised now, sorted by their keys. Empty after {@link #end}. */
+    public Map<String, Group.Condition> conditions() {
+        return new TreeMap<>(conditions);
+    }
+
+    /** The cause that the host would have logged with the current condition of this key, if there is one. */
+    public Optional<Throwable> causeOf(String key) {
+        return Optional.ofNullable(causes.get(key));
+    }
+
+    @Override
+    public void raise(String key, Group.Condition condition) {
+        record(key, condition, Optional.empty());
+    }
+
+    @Override
+    public void raise(String key, Group.Condition condition, Throwable cause) {
+        record(key, condition, Optional.of(cause));
+    }
+
+    private void record(String key, Group.Condition condition, Optional<Throwable> cause) {
+        if (!condition.kind().isRaisedByModels()) {
+            throw new IllegalArgumentException("only the host raises " + condition.kind());
+        }
+        if (over) {
+            return;
+        }
+        Group.Condition before = conditions.put(key, condition);
+        if (before == null || before.kind() != condition.kind()) {
+            cause.ifPresentOrElse(present -> causes.put(key, present), () -> causes.remove(key));
+        }
+    }
+
+    @Override
+    public void clear(String key) {
+        conditions.remove(key);
+        causes.remove(key);
     }
 
     @Override

@@ -92,7 +92,7 @@ public final class LocalMember {
 
     /** The first channel is open: reads what is on disk, and begins to look for the group. */
     void start() {
-        context.status().started(context.executor());
+        context.status().started(context.executor(), parts.models::conditions);
         owner.memberCreated(this);
         parts.crashReports.begin();
         parts.recovery.begin();

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.Group.Condition.Kind;
 import org.consort.View;
-import org.consort.host.kernel.context.Conditions;
+import org.consort.host.base.metrics.Conditions;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.context.MembershipListener;
 import org.consort.host.kernel.ordering.OrderingWatchdog;

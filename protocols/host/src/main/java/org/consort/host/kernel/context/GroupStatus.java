@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.Group.Condition;
@@ -20,6 +21,7 @@ import org.consort.VersionLevel;
 import org.consort.View;
 import org.consort.VoterId;
 import org.consort.host.base.metrics.BlockedClock;
+import org.consort.host.base.metrics.Conditions;
 import org.consort.host.base.metrics.FlightRecorder;
 import org.consort.host.base.metrics.GroupCounters;
 import org.consort.host.base.network.MemberExecutor;
@@ -50,15 +52,19 @@ public final class GroupStatus {
      *
      * @param unavailable why the state is not {@link State#ACTIVE}
      * @param raised by the parts of the member
+     * @param ofModels reads the conditions of the member's state machines, which any thread may change
      */
-    private record Status(State state, List<Condition> unavailable, List<Condition> raised) {
-        List<Condition> conditions() {
-            return Stream.concat(unavailable.stream(), raised.stream()).toList();
+    private record Status(
+            State state, List<Condition> unavailable, List<Condition> raised, Supplier<List<Condition>> ofModels) {
+        Stream<Condition> conditions() {
+            return Stream.of(unavailable, raised, ofModels.get()).flatMap(List::stream);
         }
 
         String why() {
-            List<Condition> first = unavailable.isEmpty() ? raised : unavailable;
-            return first.isEmpty() ? "" : first.get(0).message();
+            return conditions()
+                    .min(Comparator.comparing(Condition::kind))
+                    .map(Condition::message)
+                    .orElse("");
         }
     }
 
@@ -79,7 +85,9 @@ public final class GroupStatus {
     private volatile Status status = new Status(
             State.JOINING,
             List.of(new Condition(Condition.Kind.UNAVAILABLE, "the node has just started looking for the group")),
-            List.of());
+            List.of(),
+            List::of);
+    private volatile String announcedWhy = status.why();
     private volatile MemberId self;
     private volatile @Nullable MemberExecutor member;
     private volatile @Nullable View view;
@@ -144,7 +152,7 @@ public final class GroupStatus {
                 leader.filter(known -> now.state() == State.ACTIVE),
                 voters,
                 versions,
-                Stream.concat(now.conditions().stream(), rescueFailure.stream())
+                Stream.concat(now.conditions(), rescueFailure.stream())
                         .sorted(Comparator.comparing(Condition::kind))
                         .toList(),
                 hasLastCopy,
@@ -184,16 +192,24 @@ public final class GroupStatus {
         self = next;
     }
 
-    /** A member has started on this executor. */
-    public void started(MemberExecutor executor) {
+    /** A member has started on this executor. The status includes the conditions of its models until it has ended. */
+    public void started(MemberExecutor executor, Supplier<List<Condition>> ofModels) {
         member = executor;
+        status = new Status(status.state(), status.unavailable(), status.raised(), ofModels);
+    }
+
+    /** Tells the listeners if the most urgent condition has changed. */
+    public void modelConditionsChanged() {
+        state(status);
     }
 
     /** The member has ended. */
     public void ended(long nowNanos) {
         blocked.setBlocked(false, "", nowNanos);
         member = null;
-        status = new Status(status.state(), status.unavailable(), List.of());
+        // The conditions of the models stay until the state changes, so that the node does not look ready meanwhile.
+        Supplier<List<Condition>> ofModels = status.state() == State.ACTIVE ? status.ofModels() : List::of;
+        status = new Status(status.state(), status.unavailable(), List.of(), ofModels);
     }
 
     /** The member is in its first view. */
@@ -207,8 +223,9 @@ public final class GroupStatus {
         failures.remove(on.protocol());
         view = first;
         protocolFailure = Optional.empty();
-        status = new Status(State.ACTIVE, List.of(), status.raised());
+        status = new Status(State.ACTIVE, List.of(), status.raised(), status.ofModels());
         String why = status.why();
+        announcedWhy = why;
         warningDueNanos = OptionalLong.empty();
         statistics(ofProtocol);
         FlightRecorder.view(name, first);
@@ -288,12 +305,12 @@ public final class GroupStatus {
                         new Condition(Condition.Kind.PROTOCOL_FAILED, failure))
                 .filter(condition -> !condition.message().isEmpty())
                 .toList();
-        state(new Status(state, unavailable, status.raised()));
+        state(new Status(state, unavailable, status.raised(), member == null ? List::of : status.ofModels()));
     }
 
     /** See {@link Conditions}. */
     void raised(List<Condition> conditions) {
-        state(new Status(status.state(), status.unavailable(), conditions));
+        state(new Status(status.state(), status.unavailable(), conditions, status.ofModels()));
     }
 
     private void state(Status next) {
@@ -303,8 +320,9 @@ public final class GroupStatus {
         if (before == State.LEFT) {
             return;
         }
-        boolean same = before == state && status.why().equals(why);
+        boolean same = before == state && announcedWhy.equals(why);
         status = next;
+        announcedWhy = why;
         MemberExecutor clock = member;
         if (clock != null) {
             blocked.setBlocked(state == State.BLOCKED, why, clock.nowNanos());

@@ -10,6 +10,7 @@ import org.consort.Group;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.VoterId;
+import org.consort.host.base.metrics.Conditions;
 import org.consort.host.base.metrics.GroupCounters;
 import org.consort.host.base.network.MemberExecutor;
 import org.consort.host.base.network.NetworkPath;

@@ -7,9 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.consort.Group;
 import org.consort.Outcome;
+import org.consort.host.base.metrics.ModelConditions;
 import org.consort.host.base.runtime.TimerQueue;
 import org.consort.host.base.wire.ModuleVersion;
 import org.consort.host.kernel.context.MemberContext;
@@ -35,6 +38,8 @@ public final class MemberModels {
     private final LinearizableReads reads;
     private final VoteAnswers votes;
     private final Map<Integer, ModelContext> contexts = new HashMap<>();
+    private final Map<Integer, ModelConditions> conditions = new ConcurrentSkipListMap<>();
+    private final AtomicBoolean isAnnouncementDue = new AtomicBoolean();
     private final TimerQueue timers = new TimerQueue();
     private boolean used;
     private boolean isRestoring;
@@ -135,9 +140,30 @@ public final class MemberModels {
     /** Creates the context for the state machine that serves this slot from now on. */
     public ModelContext newContext(int slot, int target) {
         MemoryBudget memory = context.memory().model(slot, models.hasOwnLimit(slot));
-        ModelContext made = new ModelContext(context, group, submissions, reads, votes, this, memory, slot, target);
+        ModelConditions raised =
+                new ModelConditions(context.name(), models.slot(slot).name(), this::announceConditions);
+        Optional.ofNullable(conditions.put(slot, raised)).ifPresent(ModelConditions::close);
+        ModelContext made =
+                new ModelContext(context, group, submissions, reads, votes, this, memory, raised, slot, target);
         contexts.put(slot, made);
         return made;
+    }
+
+    /** The conditions of all state machines. Any thread. */
+    public List<Group.Condition> conditions() {
+        return conditions.values().stream()
+                .flatMap(each -> each.shown().stream())
+                .toList();
+    }
+
+    /** Tells the listeners once about any number of changes. Any thread. */
+    private void announceConditions() {
+        if (isAnnouncementDue.compareAndSet(false, true)) {
+            context.execute(() -> {
+                isAnnouncementDue.set(false);
+                context.status().modelConditionsChanged();
+            });
+        }
     }
 
     /** The context of the state machine that serves this slot. */

@@ -10,6 +10,7 @@ import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.Receipt;
+import org.consort.host.base.metrics.ModelConditions;
 import org.consort.host.base.wire.Entries;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.ordering.LinearizableReads;
@@ -31,6 +32,7 @@ public final class ModelContext implements StateMachineContext {
     private final VoteAnswers votes;
     private final MemberModels models;
     private final MemoryBudget memory;
+    private final ModelConditions conditions;
     private final int slot;
     private final int target;
     private volatile Optional<Outcome.NotExecuted<?>> refusal = Optional.empty();
@@ -45,6 +47,7 @@ public final class ModelContext implements StateMachineContext {
             VoteAnswers votes,
             MemberModels models,
             MemoryBudget memory,
+            ModelConditions conditions,
             int slot,
             int target) {
         this.context = context;
@@ -54,6 +57,7 @@ public final class ModelContext implements StateMachineContext {
         this.votes = votes;
         this.models = models;
         this.memory = memory;
+        this.conditions = conditions;
         this.slot = slot;
         this.target = target;
     }
@@ -68,9 +72,10 @@ public final class ModelContext implements StateMachineContext {
         return entering.get() > 0;
     }
 
-    /** The machine is gone: its tasks, answers and timers are dropped. */
+    /** The machine is gone: its tasks, answers, timers and conditions are dropped. */
     public void close() {
         over = true;
+        conditions.close();
     }
 
     @Override
@@ -201,5 +206,26 @@ public final class ModelContext implements StateMachineContext {
         }
         context.execute(() -> context.eject(member, why));
         return !context.hasEnded();
+    }
+
+    @Override
+    public void raise(String key, Group.Condition condition) {
+        if (!context.hasEnded()) {
+            conditions.raise(key, condition, null);
+        }
+    }
+
+    @Override
+    public void raise(String key, Group.Condition condition, Throwable cause) {
+        if (!context.hasEnded()) {
+            conditions.raise(key, condition, cause);
+        }
+    }
+
+    @Override
+    public void clear(String key) {
+        if (!context.hasEnded()) {
+            conditions.clear(key);
+        }
     }
 }

@@ -2,10 +2,10 @@ package org.consort.host.kernel.ordering;
 
 import org.consort.Group.Condition.Kind;
 import org.consort.Outcome.Reason;
+import org.consort.host.base.metrics.Conditions;
 import org.consort.host.base.metrics.GroupCounters.Count;
 import org.consort.host.base.runtime.Callbacks;
 import org.consort.host.base.wire.FrameKind;
-import org.consort.host.kernel.context.Conditions;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.peers.FrameSender;

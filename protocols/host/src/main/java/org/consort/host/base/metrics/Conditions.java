@@ -1,4 +1,4 @@
-package org.consort.host.kernel.context;
+package org.consort.host.base.metrics;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,7 +18,7 @@ public final class Conditions {
     private final Consumer<List<Condition>> onChange;
 
     /** @param onChange receives all raised conditions, the most urgent one first */
-    Conditions(LongSupplier clock, Consumer<List<Condition>> onChange) {
+    public Conditions(LongSupplier clock, Consumer<List<Condition>> onChange) {
         this.clock = clock;
         this.onChange = onChange;
     }

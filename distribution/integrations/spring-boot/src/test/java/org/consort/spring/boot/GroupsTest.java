@@ -1,0 +1,42 @@
+package org.consort.spring.boot;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.consort.Group;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.View;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class GroupsTest {
+
+    @ParameterizedTest
+    @CsvSource({"MODEL_FAILED, OUT_OF_SERVICE", "MODEL_STARTING, OUT_OF_SERVICE", "MODEL_DEGRADED, UP"})
+    void an_instance_is_out_of_service_until_its_models_serve(Group.Condition.Kind kind, String health) {
+        Member member = new Member(0, new MemberId("a", 1), Map.of(), Map.of());
+        View view = new View(1, 1, 0, View.Policy.MAJORITY, List.of(), 1, List.of(member));
+        Group.Status status = new Group.Status(
+                Group.State.ACTIVE,
+                Optional.of(view),
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                List.of(new Group.Condition(kind, "planted")),
+                false,
+                List.of(),
+                Duration.ZERO,
+                Duration.ZERO);
+        Group group = (Group) Proxy.newProxyInstance(
+                Group.class.getClassLoader(),
+                new Class<?>[] {Group.class},
+                (self, method, arguments) -> method.getName().equals("status") ? status : status.state());
+
+        assertEquals(health, new Groups(List.of(group)).status());
+    }
+}
