@@ -73,6 +73,19 @@ public final class TypeArguments {
     }
 
     /**
+     * Returns a generic class or interface with these arguments, such as {@code List<String>}.
+     *
+     * @throws IllegalArgumentException if there is not one argument for each type variable
+     */
+    public static Type parameterize(Class<?> raw, List<Type> arguments) {
+        if (arguments.size() != raw.getTypeParameters().length) {
+            throw new IllegalArgumentException(raw.getName() + " needs " + raw.getTypeParameters().length
+                    + " type arguments, not " + arguments.size());
+        }
+        return new Generic(raw, List.copyOf(arguments), raw.getDeclaringClass());
+    }
+
+    /**
      * Replaces the type variables in a type. Variables without an argument, and wildcards, are replaced by the class or
      * interface that they extend.
      *

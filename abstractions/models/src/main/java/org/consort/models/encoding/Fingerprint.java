@@ -18,7 +18,7 @@ import org.consort.spi.replication.TypeArguments;
 
 /**
  * A hash of the structure of a type: the names and types of all parts that it contains. Their order and the names of
- * records don't count.
+ * records don't count, except for the names of the subtypes of a sealed interface.
  */
 final class Fingerprint {
 
@@ -48,7 +48,10 @@ final class Fingerprint {
         return (int) fingerprint.hash.getValue();
     }
 
-    /** A hash that ignores the components of records, and where an application's classes are declared. */
+    /**
+     * A hash that ignores the components of records, the subtypes of sealed interfaces, and where an application's
+     * classes are declared.
+     */
     static int outline(Type type, Predicate<Class<?>> isStruct) {
         Fingerprint fingerprint = new Fingerprint(false, true, isStruct);
         fingerprint.add(type);
@@ -85,6 +88,8 @@ final class Fingerprint {
                                 add(part.type());
                             });
             add("}");
+        } else if (Subtypes.areKnown(raw)) {
+            addSealed(type);
         } else if (raw.isEnum()) {
             add("enum");
             if (withConstants) {
@@ -99,6 +104,17 @@ final class Fingerprint {
             if (type instanceof ParameterizedType generic) {
                 Arrays.stream(generic.getActualTypeArguments()).forEach(this::add);
             }
+        }
+    }
+
+    private void addSealed(Type type) {
+        add("sealed");
+        if (!isOutline) {
+            new Subtypes(type).byName().forEach((name, subtype) -> {
+                add(name);
+                add(subtype);
+            });
+            add(";");
         }
     }
 

@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between Java values and the JSON values of a {@link JsonCall}, by declared types, and describes that in JSON
- * Schema. It supports the types of {@link PlainEncoding}; check them there first. The JSON never names a class. Equal
- * values give equal JSON, since replicas compare their results.
+ * Schema. It supports the types of {@link PlainEncoding}; check them there first. The JSON never names a class to load:
+ * a value of a sealed interface is an object with one field, which has the simple name of the subtype. Equal values
+ * give equal JSON, since replicas compare their results.
  *
  * <p>Methods throw {@link IllegalArgumentException} if a value does not fit its type.
  */
@@ -101,6 +102,8 @@ public final class JsonMapping {
             Map<String, Type> parts = new LinkedHashMap<>();
             struct.parts().forEach(part -> parts.put(part.name(), part.type()));
             return struct.create(fromObject(object, parts, where + "."));
+        } else if (Subtypes.areKnown(boxed)) {
+            return subtype(json, new Subtypes(type), where);
         }
         try {
             return scalar(json, boxed).orElseThrow(() -> new IllegalArgumentException("it is " + kind(json)));
@@ -122,6 +125,17 @@ public final class JsonMapping {
         types.forEach((name, type) ->
                 values.add(fromJson(Objects.requireNonNullElse(object.get(name), JsonCall.NULL), type, prefix + name)));
         return values.toArray();
+    }
+
+    private static @Nullable Object subtype(Object json, Subtypes subtypes, String where) {
+        if (json instanceof Map<?, ?> object && object.size() == 1) {
+            Map.Entry<?, ?> field = object.entrySet().iterator().next();
+            if (field.getKey() instanceof String name && subtypes.byName().containsKey(name)) {
+                return fromJson(field.getValue(), subtypes.named(name), where + "." + name);
+            }
+        }
+        throw new IllegalArgumentException(where + " must be an object with one field, whose name is one of "
+                + subtypes.byName().keySet());
     }
 
     private static Optional<Object> scalar(Object json, Class<?> type) {
@@ -212,6 +226,10 @@ public final class JsonMapping {
         Class<?> boxed = boxed(type);
         if (value == null || boxed == Void.class) {
             return JsonCall.NULL;
+        } else if (Subtypes.areKnown(boxed)) {
+            Subtypes subtypes = new Subtypes(type);
+            String name = subtypes.nameOf(value);
+            return Map.of(name, toJson(value, subtypes.named(name), depth + 1));
         } else if (value instanceof Optional<?> optional) {
             return toJson(optional.orElse(null), argument(type, 0), depth);
         } else if (isSequence(boxed)) {
@@ -279,6 +297,14 @@ public final class JsonMapping {
             return schema(argument(type, 0), components);
         } else if (Struct.isStruct(boxed)) {
             return Map.of("$ref", "#/components/schemas/" + component(type, components));
+        } else if (Subtypes.areKnown(boxed)) {
+            name = "object";
+            Map<String, Object> properties = new TreeMap<>();
+            new Subtypes(type).byName().forEach((each, subtype) -> properties.put(each, schema(subtype, components)));
+            schema.put("properties", properties);
+            schema.put("additionalProperties", false);
+            schema.put("minProperties", BigDecimal.ONE);
+            schema.put("maxProperties", BigDecimal.ONE);
         } else if (boxed == Void.class) {
             return Map.of("type", "null");
         } else if (isSequence(boxed)) {

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes values by their declared types: numbers, texts, bytes, enums, records, DTOs, optionals, lists, sets, maps,
- * arrays, and the values of {@code java.time}. The bytes never name a class. They begin with a fingerprint of the
- * type's structure, so a value is read correctly or not at all.
+ * arrays, the values of {@code java.time}, and sealed interfaces that only records and enums implement. The bytes never
+ * name a class to load. They begin with a fingerprint of the type's structure, so a value is read correctly or not at
+ * all.
  *
  * <p>The encoding is canonical: sets and maps are sorted by their encoded bytes, so equal values have equal bytes at
  * every member.
@@ -56,7 +57,8 @@ public final class PlainEncoding implements ValueEncoding {
     /**
      * Creates an encoding for stored values, whose records may gain and lose components. It is larger, because it
      * stores their names. Unknown components are skipped, and missing ones are empty, zero or null. A component whose
-     * type has changed is refused.
+     * type has changed is refused. A sealed interface may gain and lose subtypes, as an enum may gain and lose
+     * constants: only a value of a subtype that the reader lacks is refused.
      *
      * @param fallback encodes the types that this class does not support, also within records. The result is canonical
      *     only if its own is
@@ -79,7 +81,7 @@ public final class PlainEncoding implements ValueEncoding {
 
     @Override
     public void check(Type type) {
-        lookup.of(type).check(new HashSet<>());
+        lookup.fresh().of(type).check(new HashSet<>());
     }
 
     @Override
@@ -105,8 +107,8 @@ public final class PlainEncoding implements ValueEncoding {
         if (shape == null) {
             int fingerprint = lookup.isEvolving() ? lookup.outline(type) : Fingerprint.of(List.of(type), false);
             shape = type == void.class || type == Void.class
-                    ? lookup.of(type)
-                    : new WithHeader(lookup.of(type), type.getTypeName(), fingerprint);
+                    ? lookup.fresh().of(type)
+                    : new WithHeader(lookup.fresh().of(type), type.getTypeName(), fingerprint);
             shapes.put(type, new SoftReference<>(shape));
         }
         return shape;

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.consort.spi.replication.TypeArguments;
 import org.consort.spi.replication.ValueEncoding;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +22,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isEvolving whether records are stored with the names of their components
  * @param fallback encodes the types that have no shape of their own
+ * @param records the shapes of the records that were looked up. Without them, a record that contains itself would get
+ *     another shape for each path through its values
  */
-record Shapes(boolean isEvolving, Optional<ValueEncoding> fallback) {
+record Shapes(boolean isEvolving, Optional<ValueEncoding> fallback, Map<Type, Shape> records) {
+
+    Shapes(boolean isEvolving, Optional<ValueEncoding> fallback) {
+        this(isEvolving, fallback, new ConcurrentHashMap<>());
+    }
+
+    /** Returns a lookup that knows no records yet, so that this lookup does not keep their classes loaded. */
+    Shapes fresh() {
+        return new Shapes(isEvolving, fallback);
+    }
 
     /**
      * The shape of a type.
@@ -56,20 +68,24 @@ record Shapes(boolean isEvolving, Optional<ValueEncoding> fallback) {
         if (scalar.isPresent()) {
             return scalar.get();
         } else if (isStruct(type)) {
-            return new RecordShape(type, this);
+            return ofStruct(type);
+        } else if (Subtypes.areKnown(type)) {
+            return new ScalarShapes.Boxed(new SealedShape(type, this));
         } else if (type.isArray()) {
             return ContainerShapes.array(type.getComponentType(), of(type.getComponentType()));
         }
         return other(
                 type,
-                "use primitives, String, byte[], enums, records, classes with only public fields, Optional, List, Set or Map with type arguments, arrays of these, or java.time");
+                "use primitives, String, byte[], enums, records, sealed interfaces that only records and enums implement, classes with only public fields, Optional, List, Set or Map with type arguments, arrays of these, or java.time");
     }
 
     private Shape ofGeneric(ParameterizedType type) {
         Class<?> raw = TypeArguments.raw(type);
         Type[] arguments = type.getActualTypeArguments();
         if (isStruct(raw)) {
-            return new RecordShape(type, this);
+            return ofStruct(type);
+        } else if (Subtypes.areKnown(raw)) {
+            return new ScalarShapes.Boxed(new SealedShape(type, this));
         } else if (raw == Optional.class) {
             return ContainerShapes.optional(of(arguments[0]));
         } else if (raw == List.class || raw == Collection.class) {
@@ -79,7 +95,13 @@ record Shapes(boolean isEvolving, Optional<ValueEncoding> fallback) {
         } else if (raw == Map.class) {
             return ContainerShapes.map(of(arguments[0]), of(arguments[1]));
         }
-        return other(type, "the supported generic types are Optional, List, Set, Map and records");
+        return other(
+                type,
+                "the supported generic types are Optional, List, Set, Map, records, and sealed interfaces that only records and enums implement");
+    }
+
+    private Shape ofStruct(Type type) {
+        return records.computeIfAbsent(type, same -> new RecordShape(type, this));
     }
 
     private Shape other(Type type, String instead) {
