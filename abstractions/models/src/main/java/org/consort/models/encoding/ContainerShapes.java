@@ -18,6 +18,11 @@ import org.jspecify.annotations.Nullable;
 /** Shapes of values with any number of elements. */
 final class ContainerShapes {
 
+    /** The names of the two parts of a map's entries, in {@link Components}. */
+    static final String KEY = "<key>";
+
+    static final String VALUE = "<value>";
+
     private ContainerShapes() {}
 
     static Shape list(Shape part) {
@@ -136,7 +141,9 @@ final class ContainerShapes {
             Map<?, ?> map = (Map<?, ?>) required(given);
             List<Pair> pairs = new ArrayList<>(map.size());
             for (Map.Entry<?, ?> each : map.entrySet()) {
-                pairs.add(new Pair(out.encode(key, each.getKey()), out.encode(value, each.getValue())));
+                pairs.add(new Pair(
+                        out.encode(key, each.getKey(), out.selected().require(KEY)),
+                        out.encode(value, each.getValue(), out.selected().require(VALUE))));
             }
             Collections.sort(pairs, (a, b) -> Arrays.compareUnsigned(a.key(), b.key()));
             out.fields().putInt(pairs.size());
@@ -153,7 +160,9 @@ final class ContainerShapes {
             int count = in.count(2);
             Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
             for (int i = 0; i < count; i++) {
-                map.put(key.read(in), value.read(in));
+                map.put(
+                        in.read(key, in.selected().require(KEY)),
+                        in.read(value, in.selected().require(VALUE)));
             }
             if (map.size() < count) {
                 throw new IllegalArgumentException(

@@ -74,6 +74,11 @@ public final class PlainEncoding implements ValueEncoding {
         return Fingerprint.of(types, true);
     }
 
+    /** A hash of what must stay the same when a type evolves: everything but its {@link Components}. */
+    public int outline(Type type) {
+        return lookup.outline(type);
+    }
+
     @Override
     public String name() {
         return NAME;
@@ -86,14 +91,29 @@ public final class PlainEncoding implements ValueEncoding {
 
     @Override
     public void write(@Nullable Object value, Type type, OutputStream out) throws IOException {
-        ValueWriter.write(shape(type), value, out);
+        write(value, type, out, Components.ALL);
+    }
+
+    /**
+     * Writes a value without the components of records that are not selected. Only for an {@link #evolving} encoding.
+     */
+    public void write(@Nullable Object value, Type type, OutputStream out, Components selected) throws IOException {
+        ValueWriter.write(shape(type), value, out, selected);
     }
 
     @Override
     public @Nullable Object read(ByteBuffer in, Type type) {
+        return read(in, type, Components.ALL);
+    }
+
+    /**
+     * Reads a value as a version of its type would that has only the selected parts. Other components are empty, and
+     * other constants and subtypes are refused. Only for an {@link #evolving} encoding.
+     */
+    public @Nullable Object read(ByteBuffer in, Type type, Components selected) {
         try {
             ByteReader fields = ByteReader.of(in);
-            Object value = shape(type).read(new ValueReader(fields));
+            Object value = shape(type).read(new ValueReader(fields, selected));
             in.position(fields.position());
             return value;
         } catch (MalformedException | DateTimeException | ArithmeticException e) {

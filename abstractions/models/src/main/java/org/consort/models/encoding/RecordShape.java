@@ -79,18 +79,29 @@ final class RecordShape implements Shape {
         out.enter();
         List<Shape> all = shapes();
         if (lookup.isEvolving()) {
-            out.fields().putInt(order.length);
-        }
-        for (int i : order) {
-            Struct.Part part = struct.parts().get(i);
-            if (lookup.isEvolving()) {
-                out.fields().putText(part.name()).putInt(outlines[i]);
-                out.bytes(out.encode(all.get(i), struct.get(value, part)));
-            } else {
-                all.get(i).write(struct.get(value, part), out);
+            writeByName(value, out);
+        } else {
+            for (int i : order) {
+                all.get(i).write(struct.get(value, struct.parts().get(i)), out);
             }
         }
         out.leave();
+    }
+
+    private void writeByName(Object value, ValueWriter out) throws IOException {
+        int count = 0;
+        for (Struct.Part part : struct.parts()) {
+            count += out.selected().within(part.name()) == null ? 0 : 1;
+        }
+        out.fields().putInt(count);
+        for (int i : order) {
+            Struct.Part part = struct.parts().get(i);
+            Components within = out.selected().within(part.name());
+            if (within != null) {
+                out.fields().putText(part.name()).putInt(outlines[i]);
+                out.bytes(out.encode(shapes().get(i), struct.get(value, part), within));
+            }
+        }
     }
 
     @Override
@@ -120,14 +131,15 @@ final class RecordShape implements Shape {
             int outline = in.fields.getInt();
             int length = in.count(1);
             Integer i = positions.get(name);
-            if (i == null) {
+            Components within = in.selected().within(name);
+            if (i == null || within == null) {
                 in.fields.skip(length);
             } else if (outline != outlines[i]) {
                 throw new IllegalArgumentException("the component '" + name + "' of " + generic.getTypeName()
                         + " was written with another type: give the changed component a new name");
             } else {
                 int end = in.fields.position() + length;
-                values[i] = shapes().get(i).read(in);
+                values[i] = in.read(shapes().get(i), within);
                 in.fields.check(in.fields.position() == end, "a component with a wrong length");
                 found.set(i);
             }

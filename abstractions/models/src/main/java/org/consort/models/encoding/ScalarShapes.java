@@ -92,7 +92,10 @@ final class ScalarShapes {
     private ScalarShapes() {}
 
     static Optional<Shape> of(Class<?> type) {
-        Function<Object, String> format = type.isEnum() ? value -> ((Enum<?>) value).name() : Object::toString;
+        if (type.isEnum()) {
+            return parser(type).map(parser -> constant(type, parser));
+        }
+        Function<Object, String> format = Object::toString;
         return Optional.ofNullable(ALL.get(type))
                 .or(() -> parser(type).map(parser -> text(format.compose(type::cast), parser)));
     }
@@ -118,6 +121,14 @@ final class ScalarShapes {
             });
         }
         return Optional.ofNullable(PARSERS.get(type));
+    }
+
+    private static Shape constant(Class<?> type, Function<String, Object> parser) {
+        return new Boxed(new Plain((value, out) -> out.bytes(Utf8.encode(((Enum<?>) type.cast(value)).name())), in -> {
+            Enum<?> constant = (Enum<?>) parser.apply(in.fields.getText(Integer.MAX_VALUE));
+            in.selected().require(constant.name());
+            return constant;
+        }));
     }
 
     private static Shape text(Function<Object, String> put, Function<String, Object> take) {

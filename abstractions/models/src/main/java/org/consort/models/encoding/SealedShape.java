@@ -36,7 +36,8 @@ final class SealedShape implements Shape {
         String name = subtypes.nameOf(requireNonNull(value));
         Variant variant = requireNonNull(variants.get(name));
         out.fields().putText(name).putInt(variant.outline());
-        variant.shape().write(value, out);
+        Components within = out.selected().within(name);
+        out.raw(out.encode(variant.shape(), value, within == null ? Components.ALL : within));
     }
 
     @Override
@@ -48,6 +49,6 @@ final class SealedShape implements Shape {
             throw new IllegalArgumentException("the subtype " + type.getTypeName()
                     + " has changed between a record and an enum: give the changed subtype a new name");
         }
-        return variant.shape().read(in);
+        return in.read(variant.shape(), in.selected().require(name));
     }
 }

@@ -1,15 +1,33 @@
 package org.consort.models.encoding;
 
 import org.consort.spi.ByteReader;
+import org.jspecify.annotations.Nullable;
 
 /** Reads what {@link ValueWriter} wrote, and limits the depth of nested values. */
 final class ValueReader {
 
     final ByteReader fields;
+    private Components selected;
     private int depth;
 
-    ValueReader(ByteReader fields) {
+    ValueReader(ByteReader fields, Components selected) {
         this.fields = fields;
+        this.selected = selected;
+    }
+
+    /** The parts of the current value that are to be read. */
+    Components selected() {
+        return selected;
+    }
+
+    /** Reads a part of the current value, with the selection within that part. */
+    @Nullable
+    Object read(Shape shape, Components within) {
+        Components outer = selected;
+        selected = within;
+        Object value = shape.read(this);
+        selected = outer;
+        return value;
     }
 
     void enter() {

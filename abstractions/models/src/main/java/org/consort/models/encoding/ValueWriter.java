@@ -13,23 +13,36 @@ final class ValueWriter {
     static final int DEPTH = 64;
 
     private final ByteStreamWriter out;
+    private final Components selected;
     private int depth;
 
-    private ValueWriter(OutputStream out) {
+    private ValueWriter(OutputStream out, Components selected) {
         this.out = new ByteStreamWriter(out);
+        this.selected = selected;
     }
 
     /** Writes one value completely. */
-    static void write(Shape shape, @Nullable Object value, OutputStream stream) throws IOException {
-        ValueWriter writer = new ValueWriter(stream);
+    static void write(Shape shape, @Nullable Object value, OutputStream stream, Components selected)
+            throws IOException {
+        ValueWriter writer = new ValueWriter(stream, selected);
         shape.write(value, writer);
         writer.out.drain();
     }
 
-    /** Encodes a part of the current value separately. */
+    /** The parts of the current value that are to be written. */
+    Components selected() {
+        return selected;
+    }
+
+    /** Encodes an element of the current value separately. */
     byte[] encode(Shape shape, @Nullable Object value) throws IOException {
+        return encode(shape, value, selected);
+    }
+
+    /** Encodes a part of the current value separately, with the selection within that part. */
+    byte[] encode(Shape shape, @Nullable Object value, Components within) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        ValueWriter nested = new ValueWriter(bytes);
+        ValueWriter nested = new ValueWriter(bytes, within);
         nested.depth = depth;
         shape.write(value, nested);
         nested.out.drain();

@@ -1,0 +1,79 @@
+package org.consort.models.encoding;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Two versions of a type agree if both use only the components that they have in common. */
+class ComponentsTest {
+
+    private final PlainEncoding encoding = PlainEncoding.evolving(Optional.empty());
+
+    private static final class First {
+        sealed interface Payment {}
+
+        record Cash(int id) implements Payment {}
+
+        record Part(int id, List<Part> parts, Map<String, Payment> payments) {}
+    }
+
+    private static final class Second {
+        sealed interface Payment {}
+
+        record Cash(int id, String note) implements Payment {}
+
+        record Card(int id) implements Payment {}
+
+        record Part(int id, List<Part> parts, Map<String, Payment> payments, String note) {}
+    }
+
+    private static Set<Integer> ids(Class<?> type) {
+        Set<Integer> ids = new HashSet<>();
+        Components.of("value", type, ids::add);
+        return ids;
+    }
+
+    private final Components common = Components.of("value", Second.Part.class, ids(First.Part.class)::contains);
+
+    private ByteBuffer bytes(Object value, Components selected) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        encoding.write(value, value.getClass(), out, selected);
+        return ByteBuffer.wrap(out.toByteArray());
+    }
+
+    private static Second.Part nested(Second.Payment payment, String note) {
+        return new Second.Part(1, List.of(new Second.Part(2, List.of(), Map.of("a", payment), note)), Map.of(), note);
+    }
+
+    @Test
+    void the_second_version_writes_the_bytes_of_the_first_version() throws IOException {
+        First.Part first =
+                new First.Part(1, List.of(new First.Part(2, List.of(), Map.of("a", new First.Cash(3)))), Map.of());
+
+        assertEquals(bytes(first, Components.ALL), bytes(nested(new Second.Cash(3, "new"), "new"), common));
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // A missing text is null.
+    void the_second_version_reads_new_components_as_empty() throws IOException {
+        ByteBuffer written = bytes(nested(new Second.Cash(3, "new"), "new"), Components.ALL);
+
+        assertEquals(nested(new Second.Cash(3, null), null), encoding.read(written, Second.Part.class, common));
+    }
+
+    @Test
+    void the_second_version_refuses_a_new_subtype() throws IOException {
+        ByteBuffer written = bytes(nested(new Second.Card(3), "new"), Components.ALL);
+
+        assertThrows(IllegalArgumentException.class, () -> encoding.read(written, Second.Part.class, common));
+    }
+}
