@@ -446,7 +446,8 @@ public interface Group extends Messenger {
 
     /**
      * Leaves the group gracefully. First, leaders' tasks end and holders release their locks; see {@link #delayLeave}.
-     * Then the members agree on a view without this node. Completes when the node has left.
+     * Next, replicated services write their checkpoints. Then the members agree on a view without this node. Completes
+     * when the node has left.
      */
     CompletableFuture<Void> leave();
 }

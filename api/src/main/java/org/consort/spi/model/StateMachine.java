@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.consort.View;
 import org.consort.spi.protocol.Tally;
 
@@ -117,6 +118,18 @@ public interface StateMachine {
      */
     default boolean isAwaited() {
         return false;
+    }
+
+    /**
+     * Prepares a graceful leave, for example by writing a checkpoint to the log. Called at most once, on any thread,
+     * after the application has {@linkplain org.consort.Group#delayLeave ended its work}. The group works as usual
+     * until the result is complete, but the node waits no longer than {@code leave.checkpoint.ms}. A crash or an
+     * exclusion does not wait.
+     *
+     * @return a future that completes when the member may leave. {@link #stop} must complete it too
+     */
+    default CompletableFuture<?> prepareToLeave() {
+        return CompletableFuture.completedFuture(null);
     }
 
     /**

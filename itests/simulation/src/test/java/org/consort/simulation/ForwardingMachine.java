@@ -3,6 +3,7 @@ package org.consort.simulation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
 import org.consort.View;
 import org.consort.spi.model.Entry;
 import org.consort.spi.model.Snapshot;
@@ -51,6 +52,11 @@ abstract class ForwardingMachine implements StateMachine {
     @Override
     public void restore(InputStream in) throws IOException {
         machine.restore(in);
+    }
+
+    @Override
+    public CompletableFuture<?> prepareToLeave() {
+        return machine.prepareToLeave();
     }
 
     @Override

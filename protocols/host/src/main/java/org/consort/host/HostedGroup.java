@@ -91,6 +91,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     private final CompletableFuture<Void> filesClosed = new CompletableFuture<>();
 
     private final LeaveGrace grace;
+    private final ModelDeparture departure = new ModelDeparture();
 
     private final Map<String, Consumer<DirectMessage>> receivers = new ConcurrentHashMap<>();
     private final Messenger defaultSubject = new GroupMessenger(this, DEFAULT_SUBJECT);
@@ -348,7 +349,8 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     /** How long leaving may take at most. */
     long leaveLimitNanos() {
-        return groupContext.settings().timing().leaveGraceNanos() + stopLimitNanos();
+        var timing = groupContext.settings().timing();
+        return timing.leaveGraceNanos() + timing.leaveCheckpointNanos() + stopLimitNanos();
     }
 
     private long stopLimitNanos() {
@@ -585,13 +587,19 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     @Override
     public CompletableFuture<Void> leave() {
-        grace.begin().thenCompose(over -> stop(Request.LEAVE, LocalMember::leave));
+        prepareToLeave().thenCompose(over -> stop(Request.LEAVE, LocalMember::leave));
         return left.copy();
+    }
+
+    private CompletableFuture<Void> prepareToLeave() {
+        return grace.begin()
+                .thenCompose(over -> local().map(member -> departure.begin(member.context(), member.state()))
+                        .orElseGet(() -> CompletableFuture.completedFuture(null)));
     }
 
     /** See {@link ConsortNode#suspend(Group)}. */
     CompletableFuture<Void> suspend() {
-        grace.begin().thenRun(() -> {
+        prepareToLeave().thenRun(() -> {
             stop(Request.SUSPEND, LocalMember::leave);
             updates.endIfUnableToLeave();
         });

@@ -1,0 +1,69 @@
+package org.consort.host;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.consort.Registration;
+import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.log.StateMachineLookup;
+import org.consort.host.kernel.state.GroupState;
+import org.consort.spi.model.StateMachine;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The second phase of a graceful leave, after {@link LeaveGrace}: the models {@linkplain StateMachine#prepareToLeave
+ * prepare for it}. Thread-safe.
+ */
+final class ModelDeparture {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ModelDeparture.class);
+
+    private final AtomicBoolean hasBegun = new AtomicBoolean();
+    private final CompletableFuture<Void> over = new CompletableFuture<>();
+
+    /** Begins the phase for the current member, unless it has begun. The future completes at its end. */
+    CompletableFuture<Void> begin(MemberContext context, GroupState state) {
+        if (hasBegun.compareAndSet(false, true)) {
+            prepare(context, context.isServing() ? state.machines().all() : List.of());
+        }
+        return over;
+    }
+
+    private void prepare(MemberContext context, List<StateMachineLookup.Model> models) {
+        Map<String, CompletableFuture<?>> prepared = new TreeMap<>();
+        for (StateMachineLookup.Model model : models) {
+            try {
+                prepared.put(model.name(), model.machine().prepareToLeave());
+            } catch (RuntimeException e) {
+                // The node has to leave all the same, which is no worse than a crash.
+                LOG.error(
+                        "CONSORT-H129 group={} model={} failed to prepare for the leave",
+                        context.name(),
+                        model.name(),
+                        e);
+            }
+        }
+        CompletableFuture.allOf(prepared.values().toArray(CompletableFuture<?>[]::new))
+                .whenComplete((done, failure) -> over.complete(null));
+        if (!over.isDone()) {
+            long limitNanos = context.settings().timing().leaveCheckpointNanos();
+            Registration limit = context.environment().after(limitNanos, () -> {
+                List<String> late = prepared.keySet().stream()
+                        .filter(name -> !prepared.getOrDefault(name, over).isDone())
+                        .toList();
+                if (over.complete(null)) {
+                    LOG.warn(
+                            "CONSORT-H129 group={} this node leaves although the models {} have not finished their checkpoints after leave.checkpoint.ms={}",
+                            context.name(),
+                            late,
+                            TimeUnit.NANOSECONDS.toMillis(limitNanos));
+                }
+            });
+            over.thenRun(limit::close);
+        }
+    }
+}
